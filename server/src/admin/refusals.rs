@@ -1,7 +1,7 @@
 //! What the rest of the server refuses, in the operator's words; and addresses that are not what they
 //! should be.
 
-use xmpp_core::{BareJid, Jid};
+use xmpp_core::{BareJid, ErrorType, Jid, StanzaError};
 
 use super::protocol::{Code, Refusal};
 use crate::directory::DirectoryError;
@@ -33,6 +33,17 @@ impl From<StoreError> for Refusal {
                 Refusal::new(Code::Unavailable, error.to_string())
             }
         }
+    }
+}
+
+impl From<StanzaError> for Refusal {
+    fn from(error: StanzaError) -> Refusal {
+        let (code, outcome) = match error.type_ {
+            ErrorType::Wait => (Code::Unavailable, "was not sent, and may be tried again"),
+            _ => (Code::BadStanza, "was refused"),
+        };
+        let text = error.text.map(|text| format!(", {text}")).unwrap_or_default();
+        Refusal::new(code, format!("the stanza {outcome}: {}{text}", error.condition.as_str()))
     }
 }
 

@@ -73,11 +73,7 @@ impl StanzaCommand {
             let answer = Some(ask(admin, stanza).await?);
             return done(Sent { id, answer });
         }
-        let account = stanza.from.as_ref().filter(|from| from.local().is_some()).map(Jid::bare);
-        match account {
-            Some(account) => admin.node.router.send_as(&account, stanza).await,
-            None => admin.node.router.send(stanza).await,
-        };
+        admin.node.router.submit_as_operator(stanza).await?;
         done(Sent { id, answer: None })
     }
 }

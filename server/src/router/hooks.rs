@@ -10,6 +10,7 @@ use std::task::{Context, Poll};
 use cluster::{Entry, NodeId, SessionId};
 use parking_lot::Mutex;
 use smallvec::SmallVec;
+use tokio::sync::mpsc;
 use tokio::time::Instant;
 use xmpp_core::{BareJid, Element, Jid, Stanza, StanzaError};
 
@@ -75,8 +76,10 @@ pub enum Verdict {
 pub enum Sender {
     /// A client's session on this node.
     Session(Arc<Session>),
-    /// The server itself, or the operator through it, in the name of `stanza.from`.
+    /// The server itself, in the name of `stanza.from`.
     Server,
+    /// The operator, in the name of `stanza.from`. The channel takes a refusal, and closes when the stanza is handled.
+    Operator(mpsc::Sender<StanzaError>),
 }
 
 /// A stanza on its way through the hooks.
@@ -147,7 +150,7 @@ impl RoutedStanza {
         const NONE: SessionId = SessionId { node: NodeId(0), number: u64::MAX };
         match &self.sender {
             Sender::Session(session) => Some((session.id, &session.jid)),
-            Sender::Server => {
+            Sender::Server | Sender::Operator(_) => {
                 self.sender_account.as_ref().and(self.stanza.from.as_ref()).map(|jid| (NONE, jid))
             }
         }
@@ -156,7 +159,7 @@ impl RoutedStanza {
     pub fn session(&self) -> Option<&Arc<Session>> {
         match &self.sender {
             Sender::Session(session) => Some(session),
-            Sender::Server => None,
+            Sender::Server | Sender::Operator(_) => None,
         }
     }
 }

@@ -185,9 +185,16 @@ impl Router {
         handled
     }
 
-    /// A stanza of the operator's in the name of an account: as if one of its clients had sent it.
-    pub async fn send_as(self: &Arc<Self>, account: &BareJid, stanza: Stanza) -> Handled {
-        self.sent(Sender::Server, account, stanza, Instant::now()).await
+    /// A stanza of the operator's: in the name of an account, as if one of its clients had sent it, or in that of a
+    /// domain. Returns when it is saved, passed on or refused (delivery: saved-first).
+    pub async fn submit_as_operator(self: &Arc<Self>, stanza: Stanza) -> Result<(), StanzaError> {
+        let (refuses, mut refusal) = mpsc::channel(1);
+        let sender = Sender::Operator(refuses);
+        match stanza.from.as_ref().filter(|from| from.local().is_some()).map(Jid::bare) {
+            Some(account) => self.sent(sender, &account, stanza, Instant::now()).await,
+            None => self.receive(RoutedStanza::new(stanza, sender, self.now())).await,
+        };
+        refusal.recv().await.map_or(Ok(()), Err)
     }
 
     async fn sent(
@@ -275,6 +282,10 @@ impl Router {
     /// Tells the sender. No error answers an error, an IQ result, groupchat or presence that is not
     /// a subscription's (RFC 6120 section 8.3.1).
     fn refuse(self: &Arc<Self>, sender: &Sender, stanza: &Stanza, error: &StanzaError) -> Handled {
+        if let Sender::Operator(refuses) = sender {
+            // The operator may have stopped waiting.
+            let _ = refuses.try_send(error.clone());
+        }
         if let (Sender::Session(session), Some(reply)) = (sender, stanza.error_reply(error)) {
             self.metrics.stanza_error(error.condition);
             let delivery = Arc::new(Delivery::new(reply, self.now()));

@@ -64,6 +64,21 @@ fn a_message_waits() {
 }
 
 #[test]
+fn the_operator_gets_the_error_that_a_client_would() {
+    let server = Server::start();
+    server.account("juliet");
+    server.account("romeo");
+    let mut juliet = Client::login(server.client_port(), "juliet", "balcony");
+    juliet.send(
+        "<iq type='set' id='b'><block xmlns='urn:xmpp:blocking'><item jid='romeo@localhost'/></block></iq>",
+    );
+    juliet.hear("id='b'");
+    let send =
+        ["stanza", "sendMessage", "--from", "romeo@localhost", "--to", "juliet@localhost", "--body", "b"];
+    assert_eq!(server.ctl(&send).refused(), "the stanza was refused: service-unavailable");
+}
+
+#[test]
 fn what_cannot_be_sent_is_refused() {
     let server = Server::start();
     server.account("juliet");

@@ -1,3 +1,9 @@
+use std::time::Duration;
+
+use xmpp_core::Stanza;
+
+use crate::router::wait;
+use crate::storage::StoreError;
 use crate::testing::{Client, TestServer};
 
 /// What becomes of a message: `O`ffline, `E`rror, `S`ilence, or the resources that get it.
@@ -117,4 +123,21 @@ async fn other_domains_are_out_of_reach() {
     romeo.send("<message type='error' to='a@elsewhere.example'/>").await;
     romeo.send("<iq type='result' id='1' to='a@elsewhere.example'/>").await;
     assert!(romeo.received().await.is_empty());
+}
+
+/// The operator is answered as a client is: behind the save (delivery: saved-first).
+#[tokio::test(start_paused = true)]
+async fn the_operator_waits_for_the_save() {
+    for from in ["example.com", "romeo@example.com"] {
+        let server = TestServer::new().await;
+        server.account("juliet@example.com").await;
+        server.account("romeo@example.com").await;
+        let xml = format!("<message from='{from}' to='juliet@example.com'><body>x</body></message>");
+        let message = Stanza::read(xml.as_bytes()).unwrap();
+        server.store.delay(Duration::from_secs(3));
+        assert_eq!(server.router.submit_as_operator(message.clone()).await, Ok(()));
+        assert_eq!(server.store.count_messages(), 1);
+        server.store.fail_writes(StoreError::Unavailable("away".to_owned()));
+        assert_eq!(server.router.submit_as_operator(message).await, Err(wait()));
+    }
 }
