@@ -109,11 +109,11 @@ pub fn plan(around: &HostEnvironment, config: &config::Cluster) -> Result<Plan, 
         warnings.push(format!("NODE_TYPE is name, and no full name of this host is known: it is {name}"));
     }
     let part = match (Others::of(around, config, &own)?, proof(around, config)) {
-        (Others::None, _) | (Others::WhoeverComes, None) => None,
-        (others, Some(proof)) => Some(part(&name, others, proof, config)),
-        (Others::With(_), None) => return Err(PlanError::NoProof { by: "CLUSTER_WITH" }),
-        (Others::Configured, None) => return Err(PlanError::NoProof { by: "cluster.seeds" }),
-        (Others::Numbered { .. }, None) => {
+        (None, _) | (Some(Others::WhoeverComes), None) => None,
+        (Some(others), Some(proof)) => Some(part(&name, others, proof, config)),
+        (Some(Others::With(_)), None) => return Err(PlanError::NoProof { by: "CLUSTER_WITH" }),
+        (Some(Others::Configured), None) => return Err(PlanError::NoProof { by: "cluster.seeds" }),
+        (Some(Others::Numbered { .. }), None) => {
             let why = "this host's name says that it is one of several, and there is no CLUSTER_COOKIE";
             warnings.push(format!("{why}: it stands alone"));
             None
@@ -131,8 +131,6 @@ pub fn plan(around: &HostEnvironment, config: &config::Cluster) -> Result<Plan, 
 
 /// The others that a node is to be one of, as far as that is said.
 enum Others {
-    /// It stands alone.
-    None,
     /// It joins nobody, and others may join it.
     WhoeverComes,
     /// `CLUSTER_WITH` names one of them.
@@ -144,14 +142,23 @@ enum Others {
 }
 
 impl Others {
-    fn of(around: &HostEnvironment, config: &config::Cluster, own: &OwnName) -> Result<Others, PlanError> {
+    /// `None`: the node stands alone.
+    fn of(
+        around: &HostEnvironment,
+        config: &config::Cluster,
+        own: &OwnName,
+    ) -> Result<Option<Others>, PlanError> {
         let by_host_name = around.flag(BY_HOSTNAME)?;
         if around.flag("JOIN_CLUSTER")? == Some(false) {
-            return Ok(Others::WhoeverComes);
+            return Ok(Some(Others::WhoeverComes));
         }
         if let Some(with) = around.text("CLUSTER_WITH") {
             let wanted = "a node's name, as meerkat@meerkat-1";
-            return with.parse().map(Others::With).map_err(|()| around.wrong("CLUSTER_WITH", wanted));
+            return with
+                .parse()
+                .map(Others::With)
+                .map(Some)
+                .map_err(|()| around.wrong("CLUSTER_WITH", wanted));
         }
         let master = match around.text("MASTER_ORDINAL") {
             Some(text) => ordinal(text).ok_or_else(|| around.wrong("MASTER_ORDINAL", "a number"))?,
@@ -161,11 +168,11 @@ impl Others {
         if by_host_name.unwrap_or_else(is_container)
             && let Some((prefix, _, tail)) = numbered(&own.host)
         {
-            return Ok(Others::Numbered { primary: own.node(&format!("{prefix}-{master}{tail}"))? });
+            return Ok(Some(Others::Numbered { primary: own.node(&format!("{prefix}-{master}{tail}"))? }));
         }
         // A cookie of the environment alone makes no cluster of a node that knows nobody.
         let is_configured = !config.seeds.is_empty() || config.dns.is_some() || config.is_several();
-        Ok(if is_configured { Others::Configured } else { Others::None })
+        Ok(is_configured.then_some(Others::Configured))
     }
 }
 
@@ -182,7 +189,7 @@ fn part(name: &NodeName, others: Others, proof: Proof, config: &config::Cluster)
         }
         Others::With(_) | Others::Numbered { .. } => Role::Primary,
         Others::WhoeverComes => Role::JoinsNobody,
-        Others::None | Others::Configured => Role::Any,
+        Others::Configured => Role::Any,
     };
     let seed = |seed: &Seed| Other { name: seed.name.clone(), address: seed.place.with_port(port) };
     let seeds = config.seeds.iter().map(seed).filter(|other| other.address != address).collect();
