@@ -54,11 +54,12 @@ def copies_are_current():
 
 @test
 def well_known_passwords():
-    """the chart refuses the passwords that the server refuses"""
+    """the chart and the compose stack refuse the passwords that the server refuses"""
     source = (ROOT / "server/src/config/credentials.rs").read_text().partition("const WELL_KNOWN")[2].partition("];")[0]
     known = " ".join(filter(None, re.findall(r'"(.*?)"', source)))
-    if known not in (CHART / "templates/_checks.tpl").read_text():
-        yield f"helm/meerkat/templates/_checks.tpl: meerkat.wellKnownPasswords is not {known}"
+    for file in (CHART / "templates/_checks.tpl", ROOT / "docker/prepare"):
+        if known not in file.read_text():
+            yield f"{file.relative_to(ROOT)}: its well-known passwords are not {known}"
 
 
 @test
