@@ -74,6 +74,8 @@ impl Chosen {
         let others = Targets::new().with_default(level.min(LevelFilter::WARN));
         // It warns of every request to a node that is away, several times a second; the cluster says it once.
         let others = others.with_target("openraft", level.min(LevelFilter::ERROR));
+        // Its interface logs each error that it returns, those of a planned stop too; the caller knows which matter.
+        let others = others.with_target("openraft::raft::", LevelFilter::OFF);
         others.with_targets(own).with_targets(named)
     }
 }
