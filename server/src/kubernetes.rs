@@ -1,21 +1,18 @@
 //! What a pod asks of the API server of its Kubernetes: whether its StatefulSet wants it.
 
-use std::sync::Arc;
+use std::path::Path;
 use std::time::Duration;
 
-use hyper::header::{ACCEPT, AUTHORIZATION, HOST};
-use hyper::{Request, StatusCode};
-use hyper_util::rt::TokioIo;
-use rustls::pki_types::pem::PemObject;
-use rustls::pki_types::{CertificateDer, ServerName};
-use rustls::{ClientConfig, RootCertStore};
+use bytes::Bytes;
+use hyper::Request;
+use hyper::header::{ACCEPT, AUTHORIZATION};
 use serde::Deserialize;
-use tokio::net::TcpStream;
-use tokio_rustls::TlsConnector;
+
+use crate::config;
+use crate::http_client::HttpClient;
 
 /// How long the API server may take.
 const ANSWER: Duration = Duration::from_secs(4);
-const LARGEST_ANSWER: usize = 1 << 20;
 /// What every pod is given that has a service account.
 const ACCOUNT: &str = "/var/run/secrets/kubernetes.io/serviceaccount";
 
@@ -28,9 +25,7 @@ pub fn is_wanted() -> Result<bool, String> {
         .and_then(|(name, ordinal)| Some((name, ordinal.parse().ok()?)))
         .ok_or_else(|| format!("{host} is no pod of a StatefulSet"))?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-    let asking = async { tokio::time::timeout(ANSWER, stateful_set(name)).await };
-    let found = runtime.map_err(|error| error.to_string())?.block_on(asking);
-    let found = found.map_err(|_| format!("the API server does not answer within {} s", ANSWER.as_secs()))?;
+    let found = runtime.map_err(|error| error.to_string())?.block_on(stateful_set(name));
     Ok(found?.spec.wants(ordinal))
 }
 
@@ -67,36 +62,15 @@ async fn stateful_set(name: &str) -> Result<StatefulSet, String> {
     let (server, port) = (variable("KUBERNETES_SERVICE_HOST")?, variable("KUBERNETES_SERVICE_PORT")?);
     let (namespace, token) = (file("namespace")?, file("token")?);
     let port: u16 = port.parse().map_err(|_| format!("KUBERNETES_SERVICE_PORT: {port:?} is no port"))?;
-    let failed = |error: &dyn std::fmt::Display| format!("{server}:{port}: {error}");
+    let (address, namespace) = (config::address(&server, port), namespace.trim());
+    let url = format!("https://{address}/apis/apps/v1/namespaces/{namespace}/statefulsets/{name}");
+    let failed = |error: &dyn std::fmt::Display| format!("{url}: {error}");
 
-    let mut roots = RootCertStore::empty();
-    for certificate in CertificateDer::pem_slice_iter(file("ca.crt")?.as_bytes()) {
-        let certificate = certificate.map_err(|error| format!("{ACCOUNT}/ca.crt: {error}"))?;
-        roots.add(certificate).map_err(|error| format!("{ACCOUNT}/ca.crt: {error}"))?;
-    }
-    let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
-    let config = ClientConfig::builder_with_provider(provider).with_safe_default_protocol_versions();
-    let config = config.map_err(|error| failed(&error))?.with_root_certificates(roots).with_no_client_auth();
-    let server_name = ServerName::try_from(server.clone()).map_err(|error| failed(&error))?;
-    let stream = TcpStream::connect((server.as_str(), port)).await.map_err(|error| failed(&error))?;
-    let stream = TlsConnector::from(Arc::new(config)).connect(server_name, stream).await;
-    let stream = TokioIo::new(stream.map_err(|error| failed(&error))?);
-
-    let (mut client, connection) =
-        hyper::client::conn::http1::handshake(stream).await.map_err(|error| failed(&error))?;
-    tokio::spawn(connection);
-    let path = format!("/apis/apps/v1/namespaces/{}/statefulsets/{name}", namespace.trim());
-    let request = Request::get(&path)
-        .header(HOST, &server)
+    let client = HttpClient::new(Some(&Path::new(ACCOUNT).join("ca.crt")), ANSWER);
+    let request = Request::get(&url)
         .header(AUTHORIZATION, format!("Bearer {}", token.trim()))
-        .header(ACCEPT, "application/json")
-        .body(axum::body::Body::empty())
-        .map_err(|error| failed(&error))?;
-    let answer = client.send_request(request).await.map_err(|error| failed(&error))?;
-    if answer.status() != StatusCode::OK {
-        return Err(format!("{server}:{port} answers {} to GET {path}", answer.status()));
-    }
-    let body = axum::body::to_bytes(axum::body::Body::new(answer.into_body()), LARGEST_ANSWER).await;
+        .header(ACCEPT, "application/json");
+    let body = client.map_err(|error| error.to_string())?.send(request, Bytes::new()).await;
     serde_json::from_slice(&body.map_err(|error| failed(&error))?).map_err(|error| failed(&error))
 }
 

@@ -14,6 +14,7 @@ pub mod doctor;
 pub mod events;
 pub mod expiry;
 pub mod http;
+pub mod http_client;
 pub mod job_lease;
 pub mod kubernetes;
 pub mod membership;

@@ -44,6 +44,7 @@ use crate::storage::{Fut, Job, Store};
 use crate::telemetry::health::{Condition, Health};
 use crate::telemetry::labels::Queue;
 use crate::telemetry::metrics::Metrics;
+use crate::telemetry::traces::Tracer;
 use crate::tls::{CertificateError, Tls};
 use crate::uploads::{PublicUrl, Uploads};
 use monitoring::Monitoring;
@@ -198,6 +199,8 @@ impl Node {
             membership.cluster(),
             clock,
             metrics.clone(),
+            Tracer::start(&config.tracing, membership.name.as_str(), &metrics)
+                .map_err(StartError::Tracing)?,
             domains(&config),
             StanzaIds::new(&stanza_id_key),
             Accounts::new(store.clone(), config.storage.cached_accounts as usize, accounts),
@@ -320,6 +323,7 @@ impl Node {
         let changes = config::diff(&old, &new);
         let new = Arc::new(config::reloaded(&old, &new));
         self.router.domains.store(Arc::new(domains(&new)));
+        self.router.tracer.reload(&new.tracing);
         let refused = self.tls.reload(&new.tls, &new.general.hosts);
         // Before the streams ask the modules for their features.
         self.config.store(new.clone());
@@ -390,6 +394,7 @@ impl Node {
         }
         self.membership.stop().await;
         self.router.store.close().await;
+        self.router.tracer.stop().await;
     }
 
     /// Until every client, those that were about to log in too, has read its last word and closed.

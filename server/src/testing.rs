@@ -74,6 +74,7 @@ impl TestServer {
             cluster,
             Clock::runtime(),
             Arc::new(Metrics::default()),
+            Default::default(),
             domains,
             StanzaIds::new(&[7; 16]),
             Accounts::new(store.clone(), 1000, None),

@@ -290,6 +290,7 @@ impl Task {
             false => delivery.stanza.write(out),
         }
         self.session.unqueued(&delivery);
+        delivery.trace.span("deliver").set("xmpp.session", &self.session.jid);
         self.router.metrics.stanza_out(delivery.stanza.kind);
         match &mut self.unacknowledged {
             // A number is given when a stanza is written (delivery: numbered-when-written).
@@ -395,6 +396,7 @@ impl Task {
 
     pub(super) fn acknowledged_by_client(&self, delivery: &Delivery) {
         delivery.acknowledge();
+        delivery.trace.span("acknowledge").set("xmpp.session", &self.session.jid);
         if let Some(id) = delivery.saved
             && self.session.release(id)
         {

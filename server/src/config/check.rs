@@ -27,6 +27,7 @@ pub(super) fn check(config: &Config, tree: &Node) -> Vec<Problem> {
     check.s3(config);
     check.cold(config);
     check.cluster(config);
+    check.tracing(config);
     for key in credentials::refused(config) {
         check.fault(key.into(), Fault::WellKnownPassword);
     }
@@ -58,6 +59,19 @@ impl Check<'_> {
         for (index, certificate) in config.tls.certificates.iter().enumerate() {
             for (place, host) in certificate.hosts.iter().flatten().enumerate() {
                 self.served(config, host, format!("tls.certificates[{index}].hosts[{place}]"));
+            }
+        }
+    }
+
+    fn tracing(&mut self, config: &Config) {
+        if config.tracing.endpoint.is_some() && config.tracing.url().is_none() {
+            let wanted = "an http or https URL without user or query, as \"http://127.0.0.1:4318\"";
+            self.fault("tracing.endpoint".into(), Fault::Malformed { wanted });
+        }
+        for (index, header) in config.tracing.parsed_headers().enumerate() {
+            if header.is_none() {
+                let wanted = "a name and a value, as \"Authorization=Bearer TOKEN\"";
+                self.fault(format!("tracing.headers[{index}]"), Fault::Malformed { wanted });
             }
         }
     }

@@ -29,6 +29,7 @@ mod source;
 mod storage;
 #[cfg(test)]
 mod tests;
+mod tracing;
 mod values;
 pub(crate) mod words;
 
@@ -50,6 +51,7 @@ pub use s3::*;
 pub use schema::Applies;
 pub use sections::*;
 pub use storage::*;
+pub use tracing::Tracing;
 pub use values::*;
 
 /// The process's environment, as the functions here want it.

@@ -4,7 +4,9 @@ use std::net::SocketAddr;
 use std::path::PathBuf;
 
 use super::words::words;
-use super::{Cluster, Domain, Limit, Limits, Listen, LogFilter, Modules, OutboxSettings, Storage, Tables};
+use super::{
+    Cluster, Domain, Limit, Limits, Listen, LogFilter, Modules, OutboxSettings, Storage, Tables, Tracing,
+};
 
 settings! {
     /// Everything that can be configured.
@@ -31,6 +33,8 @@ settings! {
         /// know each other; without either this server stands alone. (docs/cluster.md says how to go about it, and which
         /// variables a container may be given instead.)
         section cluster: Cluster = Cluster::default();
+        /// Traces of stanzas, sent to an OpenTelemetry collector (docs/tracing.md).
+        section tracing: Tracing = Tracing::default();
         /// What goes beyond RFC 6120 and 6121, one section per module.
         section modules: Modules = Modules::default();
         /// Settings of one served domain that differ from the general ones.

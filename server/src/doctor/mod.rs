@@ -11,6 +11,7 @@ mod listeners;
 mod machine;
 mod settings;
 mod talk;
+mod tracing;
 
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
@@ -54,7 +55,7 @@ pub async fn of_server(
     data_option: Option<&Path>,
 ) -> Report {
     let mut findings = settings::of_server(config, config_option, data_option);
-    findings.extend(examine(&Subject { config, data_dir, listening: Some(listening) }).await);
+    findings.extend(Box::pin(examine(&Subject { config, data_dir, listening: Some(listening) })).await);
     Report::new(findings)
 }
 
@@ -85,11 +86,12 @@ async fn examine(subject: &Subject<'_>) -> Vec<Finding> {
             vec![Finding::failed("service", seen, "look whether it hangs")]
         })
     });
-    let (names, ports, services, cluster) = tokio::join!(
+    let (names, ports, services, cluster, collector) = tokio::join!(
         dns::examine(config),
         listeners::examine(config, *listening),
         join_all(services),
-        cluster::examine(config, data_dir)
+        cluster::examine(config, data_dir),
+        tracing::examine(&config.tracing)
     );
     let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     let mut findings = credentials::examine(config);
@@ -98,6 +100,7 @@ async fn examine(subject: &Subject<'_>) -> Vec<Finding> {
     findings.extend(ports);
     findings.extend(services.into_iter().flatten());
     findings.extend(cluster);
+    findings.extend(collector);
     findings.extend(machine::examine(config, data_dir, listening.is_some()));
     findings
 }

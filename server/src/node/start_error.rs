@@ -3,6 +3,7 @@
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
+use crate::http_client::HttpError;
 use crate::membership::OpenError;
 use crate::storage::StoreError;
 use crate::tls::CertificateError;
@@ -18,6 +19,7 @@ pub enum StartError {
     Store(StoreError),
     Modules(Vec<String>),
     Events(String),
+    Tracing(HttpError),
     /// It cannot be a node of its cluster.
     Cluster(OpenError),
     Certificates(Vec<CertificateError>),
@@ -40,6 +42,7 @@ impl std::fmt::Display for StartError {
             StartError::Store(error) => error.fmt(f),
             StartError::Modules(errors) => f.write_str(&errors.join("\n")),
             StartError::Events(error) => f.write_str(error),
+            StartError::Tracing(error) => write!(f, "tracing.ca: {error}"),
             StartError::Cluster(error) => error.fmt(f),
             StartError::Certificates(errors) => {
                 let lines: Vec<String> = errors.iter().map(|error| error.to_string()).collect();

@@ -92,7 +92,8 @@ impl Router {
                     self.store.acknowledged(session.account, waiting.id);
                     continue;
                 }
-                let delivery = Delivery::saved(stanza, waiting.time, Some(waiting.id));
+                let trace = self.tracer.context(&stanza, waiting.time);
+                let delivery = Delivery::saved(stanza, waiting.time, Some(waiting.id)).traced(trace);
                 if session.put_waiting(Arc::new(delivery)).await == Put::Gone {
                     return Ok(());
                 }

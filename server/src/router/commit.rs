@@ -16,6 +16,7 @@ use super::pace::Pace;
 use super::{Handled, Router, wait};
 use crate::session::Session;
 use crate::storage::Draft;
+use crate::telemetry::traces::Span;
 
 /// Stanzas that may wait for the committing task. A sender of one more waits.
 pub(super) const QUEUE: usize = 8_192;
@@ -85,10 +86,19 @@ impl Router {
     async fn commit_batch(self: &Arc<Self>, batch: &mut Vec<Pending>) {
         let drafts: Vec<Draft> = batch.iter().filter_map(Pending::draft).collect();
         let messages = drafts.len();
+        let saving = batch.iter().map(|pending| &pending.routed).filter(|routed| !routed.owners.is_empty());
+        let spans: Vec<Span> =
+            saving.map(|routed| routed.span.context().span("save")).filter(Span::is_recording).collect();
         let saved = match drafts.is_empty() {
             true => Ok(Vec::new()),
             false => self.store.save(drafts).await,
         };
+        for span in spans {
+            span.set("meerkat.batch.messages", &messages);
+            if let Err(error) = &saved {
+                span.fail(error);
+            }
+        }
         if let Err(error) = &saved {
             // The store says when it begins to fail, and when that is over.
             tracing::debug!(%error, messages, "messages were not saved; their senders are told to wait");

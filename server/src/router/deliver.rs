@@ -30,7 +30,8 @@ impl Router {
             }
             _ => routed.stanza.clone(),
         };
-        let delivery = Arc::new(Delivery::saved(stanza, routed.time, saved.map(|(_, id)| id)));
+        let delivery = Delivery::saved(stanza, routed.time, saved.map(|(_, id)| id));
+        let delivery = Arc::new(delivery.traced(routed.span.context()));
         // Nobody is online and left waiting (delivery: nobody-left-waiting).
         let entries = match saved {
             Some(_) => self.cluster.find_or_watch(&to.bare()),
@@ -58,7 +59,7 @@ impl Router {
         to: &Jid,
         entries: &[Entry],
     ) -> Option<RoutedStanza> {
-        let delivery = Arc::new(Delivery::new(routed.stanza.clone(), routed.time));
+        let delivery = routed.delivery();
         let given = self.fill_mailboxes(&delivery, to, entries);
         if !given.is_empty() && self.finish_delivery(&routed, &delivery, given, entries) {
             return None;

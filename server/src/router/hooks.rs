@@ -18,6 +18,7 @@ use crate::accounts::AccountInfo;
 use crate::router::Router;
 use crate::session::{Delivery, Session};
 use crate::storage::{AccountNumber, Fut, MessageId, Millis, Owner, RemoteJidHash, Role};
+use crate::telemetry::traces::Span;
 
 /// A hook's answer: mostly at once, and only where a store must be asked, later.
 pub enum Answer<'a, T> {
@@ -100,6 +101,8 @@ pub struct RoutedStanza {
     pub reservation: Option<Box<dyn Send + Sync>>,
     /// Its id, once it is saved.
     pub saved: Option<MessageId>,
+    /// Its span ends with it, when it is handled.
+    pub span: Span,
 }
 
 impl RoutedStanza {
@@ -114,6 +117,7 @@ impl RoutedStanza {
             came: Instant::now(),
             reservation: None,
             saved: None,
+            span: Span::default(),
         }
     }
 
@@ -154,6 +158,11 @@ impl RoutedStanza {
                 self.sender_account.as_ref().and(self.stanza.from.as_ref()).map(|jid| (NONE, jid))
             }
         }
+    }
+
+    /// The stanza as it is, unsaved, for a mailbox.
+    pub fn delivery(&self) -> Arc<Delivery> {
+        Arc::new(Delivery::new(self.stanza.clone(), self.time).traced(self.span.context()))
     }
 
     pub fn session(&self) -> Option<&Arc<Session>> {

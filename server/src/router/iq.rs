@@ -64,7 +64,8 @@ impl Router {
                 let reply = Stanza { payload, ..routed.stanza.result() };
                 // What a session asked for may wait for room in its own mailbox; nobody else waits with it.
                 if let Some(session) = routed.session() {
-                    session.put_waiting(Arc::new(Delivery::new(reply, self.now()))).await;
+                    let reply = Delivery::new(reply, self.now()).traced(routed.span.context());
+                    session.put_waiting(Arc::new(reply)).await;
                 }
             }
             Err(error) => {
@@ -121,6 +122,7 @@ impl Router {
         let (Some(from), Some(child)) = (&stanza.from, stanza.payload.first()) else {
             return Answered::at_once(Err(StanzaError::new(Condition::BadRequest)));
         };
+        routed.span.set("xmpp.namespace", &child.ns);
         let host = self.modules();
         let service = self.service(to);
         let target = match (to.local(), &routed.recipient) {
@@ -155,7 +157,7 @@ impl Router {
 fn put_iq(routed: &RoutedStanza, session: &Session, audience: Audience) -> bool {
     let may_ask = audience == Audience::All
         || routed.stanza.from.as_ref().is_some_and(|from| session.has_directed(from));
-    may_ask && session.put(Arc::new(Delivery::new(routed.stanza.clone(), routed.time))) == Put::Put
+    may_ask && session.put(routed.delivery()) == Put::Put
 }
 
 struct Answered {

@@ -105,7 +105,7 @@ impl Router {
         let says_something = routed.stanza.payload.has("body", xmpp_core::ns::CLIENT);
         let silent = matches!(routed.stanza.type_, Type::Headline | Type::Error) || !says_something;
         if !silent {
-            self.refuse(&routed.sender, &routed.stanza, &unavailable());
+            self.refuse(routed, &unavailable());
         }
         Handled::Now
     }

@@ -40,6 +40,7 @@ use crate::module_registry::ModuleRegistry;
 use crate::session::{Delivery, Session, Sessions};
 use crate::storage::{Millis, Store, StoreError};
 use crate::telemetry::metrics::Metrics;
+use crate::telemetry::traces::Tracer;
 use account_changes::AccountChanges;
 use commit::Pending;
 use hooks::{RoutedStanza, Sender, Verdict};
@@ -58,6 +59,7 @@ pub struct Router {
     pub accounts: Accounts,
     pub clock: Clock,
     pub metrics: Arc<Metrics>,
+    pub tracer: Tracer,
     /// The served domains and how each of them is served. Replaced by a reload.
     pub domains: ArcSwap<Domains>,
     /// Opaque ids for saved messages.
@@ -114,6 +116,7 @@ impl Router {
         cluster: Arc<dyn Cluster>,
         clock: Clock,
         metrics: Arc<Metrics>,
+        tracer: Tracer,
         domains: Domains,
         stanza_ids: StanzaIds,
         accounts: Accounts,
@@ -127,6 +130,7 @@ impl Router {
             sessions: Sessions::default(),
             clock,
             metrics,
+            tracer,
             domains: ArcSwap::from_pointee(domains),
             stanza_ids,
             server_iqs: ServerIqs::default(),
@@ -192,9 +196,16 @@ impl Router {
         let sender = Sender::Operator(refuses);
         match stanza.from.as_ref().filter(|from| from.local().is_some()).map(Jid::bare) {
             Some(account) => self.sent(sender, &account, stanza, Instant::now()).await,
-            None => self.receive(RoutedStanza::new(stanza, sender, self.now())).await,
+            None => self.receive(self.begin(stanza, sender)).await,
         };
         refusal.recv().await.map_or(Ok(()), Err)
+    }
+
+    /// A stanza that comes to the server now.
+    fn begin(&self, stanza: Stanza, sender: Sender) -> RoutedStanza {
+        let mut routed = RoutedStanza::new(stanza, sender, self.now());
+        routed.span = self.tracer.root(&routed.stanza, routed.time);
+        routed
     }
 
     async fn sent(
@@ -204,19 +215,18 @@ impl Router {
         stanza: Stanza,
         came: Instant,
     ) -> Handled {
-        let account = match self.accounts.find(account).get().await {
-            Ok(account) => account,
-            Err(_) => return self.refuse(&sender, &stanza, &wait()),
-        };
-        let mut routed = RoutedStanza::new(stanza, sender, self.now());
-        routed.sender_account = account;
+        let mut routed = self.begin(stanza, sender);
         routed.came = came;
+        match self.accounts.find(account).get().await {
+            Ok(account) => routed.sender_account = account,
+            Err(_) => return self.refuse(&routed, &wait()),
+        }
         for (_, hook) in &self.modules().sent {
             match hook.on_sent(&mut routed, self).get().await {
                 Verdict::Pass => {}
                 Verdict::Done | Verdict::Drop => return Handled::Now,
                 // It never left its sender: nobody gets a copy.
-                Verdict::Refuse(error) => return self.refuse(&routed.sender, &routed.stanza, &error),
+                Verdict::Refuse(error) => return self.refuse(&routed, &error),
             }
         }
         self.receive(routed).await
@@ -229,7 +239,7 @@ impl Router {
 
     /// A stanza of the server's own, in the name of its `from`: as if it had been sent, without the *sent* hooks.
     pub async fn send(self: &Arc<Self>, stanza: Stanza) -> Handled {
-        self.receive(RoutedStanza::new(stanza, Sender::Server, self.now())).await
+        self.receive(self.begin(stanza, Sender::Server)).await
     }
 
     /// A stanza for a domain of ours: *received* hooks, and then what its kind does.
@@ -273,7 +283,7 @@ impl Router {
                 if error.type_ != ErrorType::Wait {
                     self.copy_undelivered(routed);
                 }
-                self.refuse(&routed.sender, &routed.stanza, &error)
+                self.refuse(routed, &error)
             }
             Verdict::Pass | Verdict::Done | Verdict::Drop => Handled::Now,
         }
@@ -281,7 +291,9 @@ impl Router {
 
     /// Tells the sender. No error answers an error, an IQ result, groupchat or presence that is not
     /// a subscription's (RFC 6120 section 8.3.1).
-    fn refuse(self: &Arc<Self>, sender: &Sender, stanza: &Stanza, error: &StanzaError) -> Handled {
+    fn refuse(self: &Arc<Self>, routed: &RoutedStanza, error: &StanzaError) -> Handled {
+        let RoutedStanza { sender, stanza, span, .. } = routed;
+        span.fail(&error.condition.as_str());
         if let Sender::Operator(refuses) = sender {
             // The operator may have stopped waiting.
             let _ = refuses.try_send(error.clone());

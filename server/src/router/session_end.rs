@@ -94,6 +94,7 @@ impl Router {
         // Another session is given it at once, but it came long ago.
         add_delay(&mut stanza, account.domain(), delivery.time);
         let mut routed = RoutedStanza::new(stanza, Sender::Server, delivery.time);
+        routed.span = self.tracer.context(&routed.stanza, routed.time).span("requeue");
         routed.owners.push(Owner::queued(recipient.number));
         routed.recipient = Some(recipient);
         // Not to the full address: that session is gone.

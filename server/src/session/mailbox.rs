@@ -3,35 +3,16 @@
 
 use std::collections::VecDeque;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicUsize, Ordering};
 
 use tokio::sync::Notify;
-use xmpp_core::{Kind, Stanza};
+use xmpp_core::Kind;
 
-use super::{BEHIND_BACKLOG, Backlog, End, Full, LiveBuffer, REMEMBERED_IDS, Session, State};
-use crate::storage::{MessageId, Millis};
+use super::{BEHIND_BACKLOG, Backlog, Delivery, End, Full, LiveBuffer, REMEMBERED_IDS, Session, State};
+use crate::storage::MessageId;
 
 /// An empty mailbox keeps memory for so many stanzas; what a burst took is given back.
 const KEPT_CAPACITY: usize = 16;
-
-/// A stanza for one session. Shared where several sessions get the same bytes.
-pub struct Delivery {
-    pub stanza: Stanza,
-    /// Its id, when it is a saved message of the session's account.
-    pub saved: Option<MessageId>,
-    /// When it came to the server.
-    pub time: Millis,
-    /// A copy for information (a carbon, an archive's result): its end is nobody's loss.
-    pub copy: bool,
-    /// It was asked for, and is given whether or not the session was given the same message before.
-    pub asked_for: bool,
-    /// About what it weighs in a queue.
-    pub bytes: u32,
-    /// One of the sessions that share it has taken it.
-    taken: AtomicBool,
-    /// What it is a copy of, where that is not saved: who took the copy has it.
-    original: Option<Arc<Delivery>>,
-}
 
 /// What became of a stanza that was put into a session.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -55,57 +36,6 @@ pub struct MailboxBounds {
 impl MailboxBounds {
     pub fn new(stanzas: usize, bytes: usize) -> MailboxBounds {
         MailboxBounds { stanzas, bytes, queued_bytes: AtomicUsize::new(0), room: Notify::new() }
-    }
-}
-
-impl Delivery {
-    pub fn new(stanza: Stanza, time: Millis) -> Delivery {
-        // The header's share is an estimate: what counts is that a queue of stanzas has a bound.
-        let bytes = (stanza.payload.len_bytes() + 200) as u32;
-        Delivery {
-            stanza,
-            saved: None,
-            time,
-            copy: false,
-            asked_for: false,
-            bytes,
-            taken: AtomicBool::new(false),
-            original: None,
-        }
-    }
-
-    pub fn saved(stanza: Stanza, time: Millis, id: Option<MessageId>) -> Delivery {
-        Delivery { saved: id, ..Delivery::new(stanza, time) }
-    }
-
-    /// `of`: the message that the session is given by this, if it is its account's.
-    pub fn copy(stanza: Stanza, time: Millis, of: Option<&Arc<Delivery>>) -> Delivery {
-        let saved = of.and_then(|original| original.saved);
-        let original = of.filter(|_| saved.is_none()).cloned();
-        Delivery { saved, copy: true, original, ..Delivery::new(stanza, time) }
-    }
-
-    /// An archive's result; `id` where the message still waits for the account: it is taken by this too.
-    pub fn result(stanza: Stanza, time: Millis, id: Option<MessageId>) -> Delivery {
-        Delivery { saved: id, copy: true, asked_for: true, ..Delivery::new(stanza, time) }
-    }
-
-    pub fn acknowledge(&self) {
-        self.taken.store(true, Ordering::Relaxed);
-        if let Some(original) = &self.original {
-            original.acknowledge();
-        }
-    }
-
-    pub fn is_acknowledged(&self) -> bool {
-        self.taken.load(Ordering::Relaxed)
-    }
-}
-
-/// Without what is in it: nobody's words are logged.
-impl std::fmt::Debug for Delivery {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "Delivery({:?}, {:?}, {} bytes)", self.stanza.kind, self.saved, self.bytes)
     }
 }
 

@@ -5,6 +5,7 @@
 //! never waits on it. Every idle session carries all that is here: what few need is behind a pointer.
 
 pub mod control;
+mod delivery;
 mod ids;
 mod inbound;
 mod lists;
@@ -32,9 +33,10 @@ use ids::Ids;
 use live_buffer::LiveBuffer;
 use transfer::Transfer;
 
+pub use delivery::Delivery;
 pub use inbound::Inbound;
 pub use lists::Pushed;
-pub use mailbox::{Delivery, MailboxBounds, Put};
+pub use mailbox::{MailboxBounds, Put};
 pub use registry::Sessions;
 
 /// Flags beside the bits of `Wants` and its lists: it has come here from another node; its client changes its

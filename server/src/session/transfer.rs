@@ -14,8 +14,9 @@ use std::sync::atomic::Ordering;
 use cluster::SessionId;
 use xmpp_core::{Jid, Kind, Stanza};
 
+use super::delivery::Delivery;
 use super::ids::Ids;
-use super::mailbox::{Delivery, Put};
+use super::mailbox::Put;
 use super::{Backlog, End, LiveBuffer, OwnPresence, Session, State, TRANSFERRED_IN};
 use crate::storage::{AccountNumber, MessageId, Millis};
 

@@ -15,7 +15,7 @@ const NAMED_VALUES: usize = 8;
 
 /// What begins so is told under this heading; the rest under the last.
 const HEADINGS: [(&str, &[&str]); 5] = [
-    ("The process", &["process_", "meerkat_build_", "meerkat_certificate_"]),
+    ("The process", &["process_", "meerkat_build_", "meerkat_certificate_", "meerkat_spans_"]),
     ("The cluster", &["meerkat_cluster_"]),
     ("The event stream", &["meerkat_events_", "meerkat_outbox_"]),
     (

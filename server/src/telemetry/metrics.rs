@@ -21,7 +21,7 @@ use super::instruments::{Counter, Gauge, Histogram, Per};
 use super::labels::{Login, Queue, SessionState, StoreFailure};
 use super::page::{self, Page};
 use super::plugins::Plugins;
-use super::process;
+use super::{otlp, process};
 use crate::config::Mechanism;
 use crate::storage::cache::{CacheAction, CacheOutcome};
 use crate::storage::{CacheWatch, ColdUsage, Crowded, Operation, Plugin, Pooled, StoreError, StoreObserver};
@@ -65,6 +65,8 @@ pub struct Metrics {
     pub events: Arc<EventMetrics>,
     /// Of the cluster.
     pub cluster: ClusterMetrics,
+    pub spans_exported: Counter,
+    pub spans_lost: Counter,
     /// When each certificate expires, in seconds since 1970, by its file.
     certificate_expiry: Mutex<BTreeMap<String, i64>>,
     started: SystemTime,
@@ -98,6 +100,8 @@ impl Default for Metrics {
             cold_messages: Gauge::default(),
             events: Arc::default(),
             cluster: ClusterMetrics::default(),
+            spans_exported: Counter::default(),
+            spans_lost: Counter::default(),
             certificate_expiry: Mutex::default(),
             started: SystemTime::now(),
         }
@@ -256,6 +260,7 @@ impl Collector for Metrics {
         self.cluster.write_metrics(&mut page)?;
         self.plugins.show(&mut page)?;
         self.errors(&mut page)?;
+        otlp::write_metrics(self, &mut page)?;
         self.build_and_certificates(&mut page)?;
         self.process(&mut page)
     }

@@ -1,4 +1,4 @@
-//! What the server tells of itself: log lines, metrics, and whether it is well.
+//! What the server tells of itself: log lines, metrics, traces, and whether it is well.
 //!
 //! Nothing here knows a session or a store; they count into `metrics::Metrics` and report to
 //! `health::Health`.
@@ -17,6 +17,8 @@ pub mod logging;
 #[cfg(test)]
 mod manual_tests;
 pub mod metrics;
+pub mod otlp;
 mod page;
 pub mod plugins;
 mod process;
+pub mod traces;

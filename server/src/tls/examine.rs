@@ -50,7 +50,7 @@ pub fn examine(settings: &config::Tls, hosts: &[Domain], data_dir: &Path, now: D
             )),
         }
     }
-    let roots = roots();
+    let roots = system_roots();
     for host in hosts {
         findings.push(names(host, &certificates));
         findings.extend(chain(host, &certificates, &roots, now, &provider));
@@ -165,7 +165,7 @@ fn chain(
 }
 
 /// What this machine trusts.
-fn roots() -> RootCertStore {
+pub fn system_roots() -> RootCertStore {
     let mut roots = RootCertStore::empty();
     roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
     roots

@@ -24,7 +24,7 @@ use tokio::sync::Notify;
 
 pub use accept::Accepted;
 pub use error::{AcceptError, CertificateError, CertificateFault};
-pub use examine::examine;
+pub use examine::{examine, system_roots};
 
 use crate::config::{self, Domain};
 use choice::{Choice, Maker};

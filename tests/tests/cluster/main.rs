@@ -1,6 +1,7 @@
 //! Several real servers on one database: how they become one cluster, and how one leaves it (docs/cluster.md).
 
 mod backup;
+mod collector;
 mod crowd;
 mod joining;
 mod leaving;
@@ -9,6 +10,7 @@ mod moving;
 mod operator;
 mod refused;
 mod restored;
+mod traces;
 
 #[path = "../meerkatctl/client.rs"]
 #[allow(dead_code, reason = "another suite needs more of it")]

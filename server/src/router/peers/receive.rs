@@ -97,8 +97,12 @@ impl MessageReceiver for PeerReceiver {
                     session.set_directed(&to, false, 0);
                 }
             }
-            PeerMessage::TransferPart { session, part } => router.peers.transfers.receive_part(session, part),
-            PeerMessage::Forwarded { session, delivery } => {
+            PeerMessage::TransferPart { session, mut part } => {
+                part.iter_mut().for_each(|delivery| resume_trace(&router, delivery));
+                router.peers.transfers.receive_part(session, part)
+            }
+            PeerMessage::Forwarded { session, mut delivery } => {
+                resume_trace(&router, &mut delivery);
                 self.receive_forwarded(&router, session, delivery)
             }
             PeerMessage::ForwardingDone { session } => {
@@ -144,11 +148,12 @@ impl MessageReceiver for PeerReceiver {
 impl PeerReceiver {
     /// Delivery on this node: into mailboxes, to the modules, and a new way for what a session did not take.
     fn deliver(&self, router: &Arc<Router>, message: RemoteDelivery) {
+        let span = router.tracer.context(&message.sent, message.time).span("receive");
         let stanza = match (message.saved, message.shows_id_of, &message.recipient) {
             (Some(id), Some(account), Some(by)) => router.with_stanza_id(&message.sent, by, account, id),
             _ => message.sent.clone(),
         };
-        let delivery = Arc::new(Delivery::saved(stanza, message.time, message.saved));
+        let delivery = Arc::new(Delivery::saved(stanza, message.time, message.saved).traced(span.context()));
         router.acknowledge_if_remote(&delivery, message.given.iter().copied());
         let mut given: SmallVec<[Given; 4]> = SmallVec::new();
         let mut outcomes: SmallVec<[Outcome; 4]> = SmallVec::new();
@@ -235,7 +240,11 @@ impl PeerReceiver {
         {
             return;
         }
-        let delivery = Arc::new(Delivery::new(stanza, time));
+        // Presence goes to thousands, and its trace ends on the node where it came in.
+        let span =
+            (stanza.kind != Kind::Presence).then(|| router.tracer.context(&stanza, time).span("receive"));
+        let span = span.unwrap_or_default();
+        let delivery = Arc::new(Delivery::new(stanza, time).traced(span.context()));
         let mut is_given = false;
         for number in to {
             if let Some(session) =
@@ -325,6 +334,13 @@ fn put(
     match session.put(delivery.clone()) {
         Put::Put => Outcome::Given,
         _ => Outcome::Gone,
+    }
+}
+
+/// A message that comes from its session's former node stays in its trace. It was just decoded: nobody shares it yet.
+fn resume_trace(router: &Router, delivery: &mut Arc<Delivery>) {
+    if let Some(message) = Arc::get_mut(delivery).filter(|d| d.stanza.kind == Kind::Message && !d.copy) {
+        message.trace = router.tracer.context(&message.stanza, message.time);
     }
 }
 

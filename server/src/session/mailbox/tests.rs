@@ -1,5 +1,7 @@
 use std::time::Duration;
 
+use xmpp_core::Stanza;
+
 use super::*;
 use crate::testing::{bare_session, settle};
 
