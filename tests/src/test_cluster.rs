@@ -1,4 +1,4 @@
-//! What makes several servers of one process one cluster: members on a network in memory.
+//! Several servers of one process as one cluster: members on a network in memory.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -32,7 +32,7 @@ pub struct TestServer {
     folder: TempDir,
     /// Each connection is to another node than the one before.
     connections: AtomicUsize,
-    /// What makes several of them one, and must live as long.
+    /// The cluster of several of them, which must live as long.
     cluster: Option<TestCluster>,
 }
 

@@ -13,7 +13,7 @@ use std::time::Instant;
 
 use meerkat_tests::scenario::{notice_panics, run_file};
 
-/// What each node does by itself, or in an order that one server alone can promise. Attempts to log in are counted
+/// Scenarios of what each node does by itself, or in an order that one server alone can promise. Attempts to log in are counted
 /// together only where there is a shared cache; an `h` that is too high fails the resumption on another node, without
 /// the stream error; what the client asked for behind its presence may be answered before that has passed through
 /// agreement; of three who resume at once on two nodes, two may be told that there is nothing to resume

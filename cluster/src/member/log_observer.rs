@@ -286,7 +286,7 @@ impl LogObserver {
                 ours.filter(|e| !is_there(e)).for_each(|e| self.events.replaced(e.session));
             }
             Some(_) => self.down(),
-            None => self.was_restored_while_down(seen),
+            None => self.handle_restore_while_down(seen),
         }
         self.look_whether_removed();
     }
@@ -298,7 +298,7 @@ impl LogObserver {
     }
 
     /// Our own `NodeUp` may be in what was restored.
-    fn was_restored_while_down(&self, seen: Option<crate::NodeRecord>) {
+    fn handle_restore_while_down(&self, seen: Option<crate::NodeRecord>) {
         let start = self.state.lock().start;
         if let Some(seen) = seen.filter(|seen| seen.is_up && Some(seen.start) == start) {
             self.boot.store(seen.boot.0, Ordering::Release);

@@ -16,7 +16,7 @@ use crate::{Batch, Command, Disk, NodeId, SessionTable};
 /// Makes of what this disk holds a cluster of its node alone, while the node is stopped. `false`: there is
 /// nothing on it, and nothing was done.
 ///
-/// What its snapshot and its log hold is kept, the log's end too that may never have been agreed upon: the
+/// Its snapshot and its log are kept, the log's end too that may never have been agreed upon: the
 /// order of boots and of session numbers, and who was removed. Every other node is removed for ever, and with
 /// it its sessions: it joins again under a new id, with an empty disk. What the lost majority
 /// had agreed upon without this node is not known and not missed, for sessions end with their processes.

@@ -268,7 +268,7 @@ impl SessionTable {
         entries[at].presence = presence;
         if becomes_willing {
             entries[at].willing_since = Since::new(order.applied);
-            if self.shards[shard_of(hash)].is_watched(hash) {
+            if self.shards[shard_of(hash)].check_watch(hash) {
                 order.appeared.push(entries[at].clone());
             }
         }
@@ -289,7 +289,7 @@ impl SessionTable {
         self.uncount(order, session, hash);
         let next_willing = first_willing(&entries).filter(|_| was_first);
         if let Some(next) = next_willing
-            && self.shards[shard_of(hash)].is_watched(hash)
+            && self.shards[shard_of(hash)].check_watch(hash)
         {
             order.appeared.extend(entries.iter().find(|e| e.session == next).cloned());
         }
@@ -337,13 +337,14 @@ impl Shard {
         self.is_watching.store(true, Ordering::Relaxed);
     }
 
-    fn is_watched(&self, hash: u64) -> bool {
+    /// Whether the account is watched, once old watches have expired.
+    fn check_watch(&self, hash: u64) -> bool {
         if !self.is_watching.load(Ordering::Relaxed) {
             return false;
         }
         let (mut watched, now) = (self.watched.lock(), Instant::now());
-        self.is_watching.store(!watched.is_idle(now), Ordering::Relaxed);
-        watched.is_watched(hash, now)
+        self.is_watching.store(!watched.expire(now).is_idle(), Ordering::Relaxed);
+        watched.is_watched(hash)
     }
 }
 

@@ -112,7 +112,7 @@ impl Shard {
         appeared: &mut Vec<Entry>,
     ) {
         let (mut watched, now) = (self.watched.lock(), Instant::now());
-        if watched.is_idle(now) {
+        if watched.expire(now).is_idle() {
             return;
         }
         let mut note = |sessions: &AccountSessions| {

@@ -33,7 +33,7 @@ struct Generation {
 
 impl Watched {
     pub fn watch(&mut self, account: u64, now: Instant) {
-        self.turn(now);
+        self.expire(now);
         self.turned.get_or_insert(now);
         if self.young.accounts.len() >= ACCOUNTS_MAX && !self.young.accounts.contains(&account) {
             self.young = Generation { accounts: BTreeSet::new(), is_all: true };
@@ -43,14 +43,12 @@ impl Watched {
         }
     }
 
-    pub fn is_watched(&mut self, account: u64, now: Instant) -> bool {
-        self.turn(now);
+    pub fn is_watched(&self, account: u64) -> bool {
         self.young.has(account) || self.old.has(account)
     }
 
     /// Nobody is watched.
-    pub fn is_idle(&mut self, now: Instant) -> bool {
-        self.turn(now);
+    pub fn is_idle(&self) -> bool {
         self.turned.is_none()
     }
 
@@ -63,8 +61,9 @@ impl Watched {
         self.young.accounts.union(&self.old.accounts).copied()
     }
 
-    fn turn(&mut self, now: Instant) {
-        let Some(turned) = self.turned else { return };
+    /// Forgets the accounts whose time is over.
+    pub fn expire(&mut self, now: Instant) -> &Watched {
+        let Some(turned) = self.turned else { return self };
         let age = now.duration_since(turned);
         if age >= WATCHED_FOR {
             self.old = std::mem::take(&mut self.young);
@@ -73,6 +72,7 @@ impl Watched {
         if self.turned.is_none() {
             *self = Watched::default();
         }
+        self
     }
 }
 
@@ -95,16 +95,16 @@ mod tests {
         let mut watched = Watched::default();
         let begun = Instant::now();
         let at = |seconds| begun + Duration::from_secs(seconds);
-        assert!(watched.is_idle(at(0)));
+        assert!(watched.expire(at(0)).is_idle());
         watched.watch(1, at(0));
         watched.watch(2, at(50));
-        assert!(watched.is_watched(1, at(59)) && watched.is_watched(2, at(109)));
-        assert!(!watched.is_watched(3, at(109)));
-        assert!(!watched.is_watched(2, at(120)) && watched.is_idle(at(120)));
+        assert!(watched.expire(at(59)).is_watched(1) && watched.expire(at(109)).is_watched(2));
+        assert!(!watched.expire(at(109)).is_watched(3));
+        assert!(!watched.expire(at(120)).is_watched(2) && watched.expire(at(120)).is_idle());
         watched.watch(1, at(200));
         watched.watch(1, at(265));
-        assert!(watched.is_watched(1, at(324)), "a later look counts for itself");
-        assert!(!watched.is_watched(1, at(1000)), "nobody looked meanwhile");
+        assert!(watched.expire(at(324)).is_watched(1), "a later look counts for itself");
+        assert!(!watched.expire(at(1000)).is_watched(1), "nobody looked meanwhile");
     }
 
     #[test]
@@ -112,11 +112,11 @@ mod tests {
         let mut watched = Watched::default();
         let begun = Instant::now();
         (0..ACCOUNTS_MAX as u64).for_each(|account| watched.watch(account, begun));
-        assert!(!watched.is_watched(5000, begun) && !watched.is_all());
+        assert!(!watched.expire(begun).is_watched(5000) && !watched.is_all());
         watched.watch(4000, begun);
-        assert!(watched.is_watched(5000, begun) && watched.is_all());
+        assert!(watched.expire(begun).is_watched(5000) && watched.is_all());
         assert_eq!(watched.accounts().count(), 0);
         let late = begun + Duration::from_secs(120);
-        assert!(!watched.is_watched(5000, late) && watched.is_idle(late));
+        assert!(!watched.expire(late).is_watched(5000) && watched.expire(late).is_idle());
     }
 }

@@ -1,6 +1,6 @@
 //! The observer of a store, or of a service beside it; the server's metrics count it.
 //!
-//! What is told is a closed set of words, so that counting is an index into an array: a plugin that comes adds its line
+//! Reports are a closed set of words, so that counting is an index into an array: a plugin that comes adds its line
 //! to [`operations!`]'s table below, and tells with each operation how long it took and whether it went well.
 
 use std::sync::Arc;
@@ -112,7 +112,7 @@ operations! {
         RedisFailures = "failures",
     }
     Kafka = "kafka" {
-        // Events that must not be lost, a peer message of them; and one that may be.
+        // Events that must not be lost, a batch of them; and one that may be.
         KafkaPublish = "publish",
         KafkaOffer = "offer",
     }

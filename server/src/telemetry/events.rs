@@ -30,7 +30,7 @@ pub struct EventMetrics {
     /// Of those that may be lost: there was no room, or the stream did not get them.
     pub lost: Counter,
     pub lost_by_stream: Gauge,
-    /// From handing over a peer message of events until all of it was confirmed.
+    /// From handing over a batch of events until all of it was confirmed.
     pub publish_duration: Histogram,
     /// The troubles that were told to the operator, each once, until they are over.
     told: Mutex<Vec<String>>,

@@ -136,7 +136,7 @@ impl Run {
         if resumed.attribute("previd") != Some(&id) || resumed.attribute("h") != Some(&sent) {
             return Err(format!("expected: previd='{id}' and h='{sent}'\ngot:      {resumed}"));
         }
-        // What is sent again is counted when it is received again.
+        // A stanza that is sent again is counted when it is received again.
         if let Some(managed) = &mut self.role(name)?.managed {
             managed.received = h;
         }

@@ -1,4 +1,4 @@
-//! What an actor expects to hear.
+//! An actor's expectations.
 
 use std::time::Duration;
 
@@ -15,7 +15,7 @@ const PATIENCE: Duration = Duration::from_secs(2);
 const MOMENT: Duration = Duration::from_millis(1);
 
 impl Run {
-    /// What comes next for him; `None` when nothing comes.
+    /// The actor's next input; `None` when nothing comes.
     pub(super) async fn next(&mut self, name: &str) -> Result<Option<Heard>, String> {
         self.next_within(name, PATIENCE).await
     }

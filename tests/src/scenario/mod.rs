@@ -25,7 +25,7 @@ pub struct Scenario {
     /// As people find it: the path of its file.
     pub file: String,
     pub cast: Vec<Part>,
-    /// What the server's configuration says beyond its defaults, TOML, and the line where it begins.
+    /// The server's configuration beyond its defaults, TOML, and the line where it begins.
     pub config: (usize, String),
     pub lines: Vec<Line>,
 }
@@ -55,7 +55,7 @@ pub struct Failure {
     /// The line itself, if it can be read at all.
     pub text: String,
     pub reason: String,
-    /// What was said until then.
+    /// The transcript until then.
     pub transcript: Vec<String>,
 }
 
@@ -89,7 +89,7 @@ pub fn run_text(text: &str, name: &str, nodes: usize) -> Result<(), Failure> {
 }
 
 thread_local! {
-    /// What has panicked on this thread, where the server of the scenario runs too.
+    /// The panics of this thread, where the server of the scenario runs too.
     static PANICS: RefCell<Vec<String>> = const { RefCell::new(Vec::new()) };
 }
 

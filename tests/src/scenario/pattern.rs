@@ -1,4 +1,4 @@
-//! What a stanza has to look like.
+//! Patterns that stanzas have to match.
 //!
 //! Attributes and children that a pattern lists must be there; what it does not list may be there,
 //! unless the match is exact. `<not>..</not>` holds children that must not be there; with `<only/>` an

@@ -139,7 +139,7 @@ pub enum OnServer {
     Counts(Block),
 }
 
-/// What a line means. `Err` is a sentence for the author.
+/// The meaning of a line. `Err` is a sentence for the author.
 pub fn step(line: &str, block: Option<Block>) -> Result<Step, String> {
     let line = line.trim_end_matches(':').trim_end();
     let mut block = block;

@@ -8,7 +8,7 @@ use base64::engine::general_purpose::STANDARD as BASE64;
 /// Values that a scenario has come to know, by name.
 pub type Known = HashMap<String, String>;
 
-/// What an attribute or a text has to be.
+/// The expected value of an attribute or a text.
 #[derive(Debug, PartialEq)]
 pub enum Wanted {
     /// There, whatever it is.
@@ -62,7 +62,7 @@ fn fill_names(text: &str, known: &Known) -> String {
     known.iter().fold(text.to_owned(), |text, (name, value)| text.replace(&format!("<{name}>"), value))
 }
 
-/// What a pattern's value means.
+/// The meaning of a pattern's value.
 pub fn wanted(text: &str, known: &Known) -> Result<Wanted, String> {
     match text {
         "{any}" => return Ok(Wanted::Any),

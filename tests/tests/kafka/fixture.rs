@@ -42,7 +42,7 @@ pub async fn prepared(kafka: KafkaServer) -> KafkaServer {
     kafka
 }
 
-/// What the topics are called there, as a server is told it.
+/// The topics' names there, as a server is given them.
 pub fn topics(kafka: &KafkaServer) -> Vec<(String, String)> {
     let variable = |topic: &str| topic.trim_start_matches("meerkat.").replace('.', "_").to_uppercase();
     let name = |topic: &str| format!("MEERKAT__STORAGE__KAFKA__TOPICS__{}", variable(topic));
@@ -94,7 +94,7 @@ pub fn events(kafka: &KafkaServer, topic: &str) -> Vec<(String, Value)> {
     consumed.collect()
 }
 
-/// What stands between `<body>` and `</body>`.
+/// The text between `<body>` and `</body>`.
 pub fn body(event: &Value) -> String {
     let stanza = event["stanza"].as_str().expect("a stanza");
     let (_, body) = stanza.split_once("<body>").expect("a body");

@@ -37,7 +37,7 @@ pub async fn save(store: &Postgres, owners: &[AccountNumber], body: &str) -> Res
     store.save(vec![draft]).await.map(|ids| ids[0])
 }
 
-/// What waits for the owner, by body. A body that is there twice is a failure.
+/// The messages that wait for the owner, by body. A body that is there twice is a failure.
 pub async fn waiting(store: &Postgres, owner: AccountNumber) -> BTreeMap<String, MessageId> {
     let waiting = store.waiting(owner, MessageId(0), 1_000_000).await.expect("reads");
     let mut bodies = BTreeMap::new();

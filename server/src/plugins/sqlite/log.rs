@@ -78,7 +78,7 @@ impl Log {
 
     /// Before a commit: did the disk fail a checkpoint? (What fails while the commit is on its way fails that, too: Linux
     /// tells each open file of an error, since 4.13.)
-    pub async fn has_failed(&mut self) -> bool {
+    pub async fn check_for_failure(&mut self) -> bool {
         if self.checkpoint.as_ref().is_some_and(JoinHandle::is_finished)
             && let Err(error) = self.checkpoint_ended().await
         {

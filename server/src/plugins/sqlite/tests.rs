@@ -95,5 +95,5 @@ async fn work_until(store: &Sqlite, mut done: impl FnMut(&mut WriteState) -> boo
         }
         store.health().await.expect("the store writes");
     }
-    panic!("the chores come to no end");
+    panic!("the maintenance comes to no end");
 }

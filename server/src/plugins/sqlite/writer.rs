@@ -357,7 +357,7 @@ impl Writer {
     }
 
     async fn connection(&mut self) -> Result<&mut SqliteConnection, sqlx::Error> {
-        if self.log.has_failed().await {
+        if self.log.check_for_failure().await {
             self.connection = None;
         }
         let connection = match self.connection.take() {

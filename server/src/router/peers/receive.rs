@@ -304,7 +304,7 @@ impl PeerReceiver {
     }
 }
 
-/// What became of a message at one session.
+/// The outcome of a message at one session.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Outcome {
     Given,

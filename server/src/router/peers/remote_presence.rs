@@ -1,4 +1,4 @@
-//! What the sessions here were last shown of other nodes' sessions, so that each of those is seen to go once: by a peer
+//! The presence of other nodes' sessions as it was last shown here, so that each of those is seen to go once: by a peer
 //! message of its node, or because that node is gone, or because the session table has nobody at its address any more and
 //! the peer message that would tell it was lost.
 //!

@@ -26,7 +26,7 @@ use crate::xmpp::session::Session;
 const PATIENCE: Duration = Duration::from_secs(60);
 /// How long the filling may take: a server may have an fsync for each message.
 const FILLING: Duration = Duration::from_secs(600);
-/// What is written lazily gets this long before the first page is asked for.
+/// Lazy writes get this long before the first page is asked for.
 const CALM: Duration = Duration::from_secs(1);
 /// Messages the writer has under way while it fills.
 const WINDOW: u64 = 50;
@@ -150,7 +150,7 @@ struct Walker {
     stop: Arc<AtomicBool>,
 }
 
-/// What was wrong with the walks that came to an end.
+/// The faults of the walks that came to an end.
 #[derive(Default)]
 struct Seen {
     lost: u64,
@@ -158,7 +158,7 @@ struct Seen {
     out_of_order: u64,
 }
 
-/// What a page ended with.
+/// The end of a page.
 struct End {
     last: Option<String>,
     complete: bool,

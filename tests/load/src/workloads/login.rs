@@ -109,7 +109,7 @@ impl Nodes {
     }
 }
 
-/// Whose turn it is.
+/// The account that logs in next.
 struct Turn {
     next: AtomicUsize,
     stop: AtomicBool,

@@ -25,7 +25,7 @@ use crate::xmpp::session::Session;
 const CONFIRM_TIMEOUT: Duration = Duration::from_secs(60);
 /// Everything arrived: so long a recipient listens for duplicates.
 const DUPLICATES: Duration = Duration::from_millis(500);
-/// What is written lazily gets this long before the recipients come.
+/// Lazy writes get this long before the recipients come.
 const CALM: Duration = Duration::from_secs(1);
 
 #[derive(Args, Debug)]

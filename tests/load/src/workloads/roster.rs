@@ -45,7 +45,7 @@ pub struct Roster {
     pub window: usize,
 }
 
-/// Who is whose contact.
+/// The pairs of contacts.
 #[derive(Args, Debug, Clone, Copy)]
 pub struct Size {
     /// Accounts 0 to USERS-1 are each a contact of every contact.
@@ -237,7 +237,7 @@ async fn until_over(mut over: watch::Receiver<bool>) {
     }
 }
 
-/// What an earlier run left half done: who has been asked already is not asked again, and says yes unasked.
+/// An earlier run may be half done: an account that was asked already is not asked again, and says yes unasked.
 async fn finish(mut sessions: Vec<Session>, size: Size) -> Result<Vec<Session>> {
     let deadline = Instant::now() + FINISH_TIMEOUT;
     loop {
