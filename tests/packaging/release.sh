@@ -25,7 +25,7 @@ finds_symbols() {
   mkdir "$work/debug" "$work/extracted"
   tar -C "$work/debug" -xzf "$release"/*-debug.tar.gz
   tar -C "$work/extracted" --strip-components=1 -xzf "$release/meerkat-$version-$(uname -m)-linux.tar.gz"
-  gdb -batch -nx -iex "set debug-file-directory $work/debug" -ex 'info line main' "$work/extracted/bin/meerkatctl" |
+  gdb -batch -nx -iex "set debug-file-directory $work/debug" -ex 'info line meerkatctl.rs:1' "$work/extracted/bin/meerkatctl" |
     tee /dev/stderr | grep '^Line .* of "server/src/'
 }
 

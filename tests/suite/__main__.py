@@ -36,7 +36,7 @@ def main():
     folder = cache.folder()
     with cache.locked(folder):
         began = time.monotonic()
-        packages.install(chosen or parts.PARTS)
+        packages.install(chosen or parts.PARTS, is_long)
         target = folder / f"target-{compiler()}"
         cache.clean(folder, target)
         cache.mirror(folder / "source")

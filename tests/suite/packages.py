@@ -18,6 +18,7 @@ OF_PARTS = {
     "docker": ["docker.io", "docker-compose", "debootstrap", "iptables", "iproute2", "binutils", "go-sendxmpp", "kcat", "curl"],
     "count": ["valgrind"],
 }
+OF_LONG_PARTS = {"packaging": ["debhelper", "lintian", "debootstrap", "gdb"]}
 # Where there are newer ones from elsewhere, Debian's would take their place.
 PROGRAMS = {
     "unit": {"java": "default-jre-headless", "mvn": "maven", "go": "golang"},
@@ -28,10 +29,10 @@ PROGRAMS = {
 }
 
 
-def install(parts):
+def install(parts, is_long):
     wanted = set(ALWAYS)
     for part in parts:
-        wanted.update(OF_PARTS.get(part, []))
+        wanted.update(OF_PARTS.get(part, []), OF_LONG_PARTS.get(part, []) if is_long else [])
         wanted.update(package for program, package in PROGRAMS.get(part, {}).items() if not _finds(program))
     missing = [package for package in sorted(wanted) if not _is_there(package)]
     if not missing:
