@@ -4,6 +4,7 @@ import subprocess
 import threading
 import time
 import traceback
+from contextlib import suppress
 from datetime import datetime, timezone
 
 import volumes
@@ -15,6 +16,8 @@ from probes import Probe
 
 # Seconds before a container starts again, by how often it did so before.
 BACK_OFF = [0, 10, 20, 40, 80, 160, 300]
+# A kubelet looks for changed secrets once a minute.
+REFRESH_SECONDS = 5
 
 
 class Pod:
@@ -64,6 +67,7 @@ class Pod:
         [self._specification] = spec["containers"]
         self._link = Link()
         places = self._volumes()
+        threading.Thread(target=self._refresh, args=[places], daemon=True).start()
         while not self._ends.is_set():
             self._run_container(places)
             if not self._ends.is_set():
@@ -80,6 +84,12 @@ class Pod:
             except volumes.NotThere:
                 self._ends.wait(0.5)
         return {}
+
+    def _refresh(self, places):
+        while not self._ends.wait(REFRESH_SECONDS):
+            # A pod keeps the files of a secret that is gone.
+            with suppress(volumes.NotThere):
+                volumes.refresh(self._api, self.item, places)
 
     def _run_container(self, places):
         """Until it has ended, by itself or because it had to."""

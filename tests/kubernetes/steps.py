@@ -1,9 +1,13 @@
 """The steps that an operator takes, each with what has to come of it. Each begins and ends with three servers that are well."""
+import base64
 import re
 import shutil
+import ssl
+import subprocess
 import time
 from pathlib import Path
 
+from api import Refused
 from health_check import check_control_d
 from operations import say
 
@@ -40,7 +44,7 @@ def upgrade(operator):
 
 def scale(operator):
     """to 5, 3, 4 and 3: nodes that go leave the list and may come back, no other pod restarts, and users lose nothing"""
-    before = pods(operator)
+    before = containers(operator)
     with operator.load():
         for count in (5, 3, 4, 3):
             operator.helm("upgrade", "meerkat", CHART, "--reuse-values", "--set", f"replicaCount={count}",
@@ -48,9 +52,7 @@ def scale(operator):
             # Helm does not wait for pods that go.
             until(f"there are {count} pods", lambda: len(pods(operator)) == count, 120)
             is_cluster(operator, count)
-    after = pods(operator)
-    assert {name: pod["metadata"]["uid"] for name, pod in before.items()} == {
-        name: pod["metadata"]["uid"] for name, pod in after.items()}, "pods were made anew that should have stayed"
+    assert containers(operator) == before, "pods were made anew that should have stayed"
 
 
 def delete_pod(operator):
@@ -59,6 +61,62 @@ def delete_pod(operator):
         operator.kubectl("delete", "pod", "meerkat-1")
         operator.kubectl("rollout", "status", "statefulset/meerkat", "--timeout=2m")
         is_cluster(operator, 3)
+
+
+def evict(operator):
+    """machines are drained together: the disruption budget lets one server go at a time"""
+    def try_evict(pod):
+        try:
+            return operator.api.post(f"/api/v1/namespaces/default/pods/{pod}/eviction",
+                                     {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": pod}})
+        except Refused as refused:
+            assert refused.code == 429, refused
+            return False
+
+    before = containers(operator)
+    with operator.load():
+        until("one pod is evicted", lambda: try_evict("meerkat-0"), 60)
+        assert not try_evict("meerkat-1"), "two of three servers may go together"
+        until("it is made anew", lambda: containers(operator).get("meerkat-0") not in (None, before["meerkat-0"]), 120)
+        operator.kubectl("rollout", "status", "statefulset/meerkat", "--timeout=2m")
+        is_cluster(operator, 3)
+
+
+def autoscale(operator):
+    """the autoscaler takes over without a restart, and moves the number of servers into its bounds"""
+    before = containers(operator)
+    with operator.load():
+        for count in (4, 3):
+            operator.helm("upgrade", "meerkat", CHART, "--reuse-values", "--wait", "--timeout=5m", "--set",
+                          f"autoscaling.enabled=true,autoscaling.minReplicas={count},autoscaling.maxReplicas={count}")
+            until(f"there are {count} pods", lambda: len(pods(operator)) == count, 120)
+            is_cluster(operator, count)
+    operator.helm("upgrade", "meerkat", CHART, "--reuse-values", "--set", "autoscaling.enabled=false", "--wait")
+    assert containers(operator) == before, "pods were made anew that should have stayed"
+
+
+def renew_certificate(operator):
+    """a certificate from a secret is shown to clients, and so is its renewal, without a restart"""
+    def issue():
+        files = {name: operator.state / name for name in ("tls.crt", "tls.key")}
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
+                        "-subj", "/CN=localhost", "-addext", "subjectAltName=DNS:localhost",
+                        "-out", files["tls.crt"], "-keyout", files["tls.key"]], check=True, capture_output=True)
+        return {"metadata": {"name": "renewed"}, "type": "kubernetes.io/tls",
+                "data": {name: base64.b64encode(file.read_bytes()).decode() for name, file in files.items()}}
+
+    def is_shown():
+        address = operator.get("pods", "secure-meerkat-0")["status"]["podIP"]
+        return ssl.get_server_certificate((address, 5223), timeout=10) == (operator.state / "tls.crt").read_text()
+
+    operator.api.post("/api/v1/namespaces/default/secrets", issue())
+    operator.helm("install", "secure", CHART, "--set", "tlsCertSecret=renewed", "--wait", "--timeout=5m")
+    assert is_shown(), "clients are shown another certificate"
+    before = containers(operator, "secure-meerkat")
+    operator.api.patch("/api/v1/namespaces/default/secrets/renewed", issue())
+    until("clients are shown the new certificate", is_shown, 60)
+    assert containers(operator, "secure-meerkat") == before, "the server was restarted"
+    operator.helm("uninstall", "secure", "--wait")
 
 
 def lose_machine(operator):
@@ -154,6 +212,12 @@ def pods(operator, name="meerkat", namespace="default"):
             if re.fullmatch(rf"{name}-\d+", item["metadata"]["name"]) and "deletionTimestamp" not in item["metadata"]}
 
 
+def containers(operator, name="meerkat"):
+    """Of each server a value that changes when it starts again, in the same pod or in a new one."""
+    return {pod: (item["metadata"]["uid"], [one["restartCount"] for one in item["status"].get("containerStatuses", ())])
+            for pod, item in pods(operator, name).items()}
+
+
 def machine_of(operator, pod):
     return pods(operator).get(pod, {"spec": {}})["spec"].get("nodeName")
 
@@ -192,4 +256,5 @@ def until(what, holds, seconds):
 
 
 STEPS = {step.__name__.replace("_", "-"): step for step in (
-    install, telnet, upgrade, scale, delete_pod, lose_machine, lose_all, roll_back, second_release, uninstall)}
+    install, telnet, upgrade, scale, delete_pod, evict, autoscale, renew_certificate, lose_machine, lose_all, roll_back,
+    second_release, uninstall)}

@@ -1,6 +1,7 @@
 """The volumes of a pod, as folders of this machine."""
 import base64
 import os
+import zlib
 from pathlib import Path
 
 from api import Refused
@@ -108,14 +109,31 @@ def _fields(_api, pod, about):
 SOURCES = {"secret": _secret, "configMap": _config_map, "serviceAccountToken": _token, "downwardAPI": _fields}
 
 
+def refresh(api, pod, places):
+    """Secrets that have changed reach a running pod. Tokens stay: they last longer than the rehearsal."""
+    group = pod["spec"].get("securityContext", {}).get("fsGroup")
+    for volume in pod["spec"].get("volumes", ()):
+        if any("secret" in source for source in volume.get("projected", {}).get("sources", [volume])):
+            write(places[volume["name"]], files(api, pod, volume), group)
+
+
 def write(place, content, group):
-    """Files belong to root and to the pod's group, which may read them."""
-    place.mkdir(parents=True, exist_ok=True)
+    """Files belong to root and to the pod's group, which may read them. As a kubelet does it, they are links through `..data`,
+    which changes all of them at once."""
+    version = place / f"..{zlib.crc32(repr(content).encode())}"
+    if (place / "..data").resolve() == version:
+        return
+    version.mkdir(parents=True, exist_ok=True)
     for path, (data, mode) in content.items():
-        file = place / path
+        file = version / path
         file.parent.mkdir(parents=True, exist_ok=True)
         file.write_bytes(data)
         if group is not None:
             os.chown(file, 0, group)
             mode |= 0o440
         file.chmod(mode)
+    (place / "..data_tmp").symlink_to(version.name)
+    (place / "..data_tmp").replace(place / "..data")
+    for entry in version.iterdir():
+        if not (place / entry.name).is_symlink():
+            (place / entry.name).symlink_to(f"..data/{entry.name}")
