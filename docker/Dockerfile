@@ -28,14 +28,15 @@ ENV CARGO_PROFILE_DIST_DEBUG=false CARGO_PROFILE_DIST_STRIP=symbols
 # The secret `ca` is for networks whose proxy has an authority of its own.
 RUN --mount=type=secret,id=ca \
     if [ -e /run/secrets/ca ]; then export CARGO_HTTP_CAINFO=/run/secrets/ca; fi && \
-    cargo build --locked --profile dist -p server --no-default-features --features "$FEATURES" && \
-    cargo clean --profile dist -p xmpp-core -p cluster -p server
+    cargo build --locked --profile dist -p server --no-default-features --features "$FEATURES"
 
 FROM dependencies AS compiler
 COPY xmpp-core xmpp-core
 COPY cluster cluster
 COPY server server
-RUN cargo build --locked --offline --profile dist -p server --no-default-features --features "$FEATURES" && \
+# Cargo goes by times, and the copied sources are older than the empty packages that it has compiled.
+RUN touch ./*/src/lib.rs server/src/bin/*.rs && \
+    cargo build --locked --offline --profile dist -p server --no-default-features --features "$FEATURES" && \
     mkdir /out && cp target/*/dist/meerkat target/*/dist/meerkatctl /out/
 
 FROM scratch AS compiled
