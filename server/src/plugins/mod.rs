@@ -206,12 +206,12 @@ pub fn open_cold(
     data_dir: &Path,
     watch: Arc<dyn StoreObserver>,
 ) -> Result<Vec<Arc<dyn Blobs>>, StoreError> {
-    let settings = &config.modules.mam.cold;
     let folder = cold_folder(config, data_dir);
     #[allow(unused_mut, reason = "without S3 there is no other place")]
     let mut places: Vec<Arc<dyn Blobs>> = vec![Arc::new(disk::Disk::new(folder).watched(watch.clone()))];
     #[cfg(feature = "s3")]
     if config.storage.s3.bucket.is_some() {
+        let settings = &config.modules.mam.cold;
         let is_main = settings.store == Some(crate::config::ColdStore::S3);
         let configured = s3::Options::configured(&config.storage.s3)?;
         let options = s3::Options { prefix: settings.prefix.clone(), watch, ..configured };
