@@ -2,9 +2,11 @@
 //!
 //! Nothing in this crate knows a socket, a task, a clock, a source of chance or a file.
 
+pub mod component;
 pub mod date;
 pub mod jid;
 pub mod ns;
+pub mod s2s;
 pub mod sasl;
 pub mod sm;
 pub mod stanza;
@@ -19,3 +21,8 @@ pub use stanza_error::{Condition, ErrorType, StanzaError};
 pub use stream_error::{Exceeded, StreamCondition, StreamError};
 pub use xml::element::Element;
 pub use xml::{Frame, Limits, Malformed, Scanner, StreamHeader};
+
+/// Lower-case hexadecimal, as dialback keys and component handshakes are written.
+fn hex(bytes: &[u8]) -> String {
+    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
+}

@@ -61,3 +61,10 @@ pub const XMLNS: &str = "http://www.w3.org/2000/xmlns/";
 pub const COMPONENT: &str = "jabber:component:accept";
 /// Application-specific stream errors of XEP-0205.
 pub const ERRORS: &str = "urn:xmpp:errors";
+pub const DIALBACK: &str = "jabber:server:dialback";
+pub const DIALBACK_FEATURE: &str = "urn:xmpp:features:dialback";
+pub const BIDI: &str = "urn:xmpp:bidi";
+pub const BIDI_FEATURE: &str = "urn:xmpp:features:bidi";
+pub const MUC: &str = "http://jabber.org/protocol/muc";
+pub const DELEGATION: &str = "urn:xmpp:delegation:2";
+pub const PRIVILEGE: &str = "urn:xmpp:privilege:2";

@@ -26,8 +26,8 @@
 mod before_auth;
 mod bind;
 mod core;
-mod features;
-mod header;
+pub(crate) mod features;
+pub(crate) mod header;
 mod login;
 mod settings;
 

@@ -159,6 +159,17 @@ impl StreamError {
         StreamError { condition, host: None, text: None, extra: None, exceeded: None }
     }
 
+    /// Reads a peer's `<stream:error/>`. A condition that is not known counts as undefined.
+    pub fn from_element(element: &Element) -> Option<StreamError> {
+        if !element.is("error", ns::STREAM) {
+            return None;
+        }
+        let is_named = |condition: &StreamCondition| element.find(condition.as_str(), ns::STREAMS).is_some();
+        let condition = StreamCondition::ALL.into_iter().find(is_named);
+        let text = element.find("text", ns::STREAMS).map(|text| printable(&text.content()).into());
+        Some(StreamError { text, ..condition.unwrap_or(StreamCondition::UndefinedCondition).into() })
+    }
+
     pub fn with_text(mut self, text: impl Into<Cow<'static, str>>) -> StreamError {
         self.text = Some(text.into());
         self
@@ -220,6 +231,11 @@ impl StreamError {
         out.extend_from_slice(b"</stream:error>");
         out
     }
+}
+
+/// A peer's words, fit for one line of a log.
+pub fn printable(text: &str) -> String {
+    text.trim().chars().take(200).map(|c| if c.is_control() { ' ' } else { c }).collect()
 }
 
 impl From<StreamCondition> for StreamError {

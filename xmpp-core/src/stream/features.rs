@@ -6,7 +6,7 @@ use crate::stream::{Announced, Host, Settings};
 use crate::xml::element::Element;
 
 /// TLS first: no mechanism is shown in the clear (RFC 6120 section 5.3.1).
-pub(super) fn tls_only() -> Element {
+pub(crate) fn tls_only() -> Element {
     let starttls = Element::new("starttls", ns::TLS).child(Element::new("required", ns::TLS));
     features().child(starttls)
 }
@@ -43,7 +43,7 @@ pub(super) fn after_auth(settings: &Settings, host: &Host) -> Element {
         .children(limits(settings.limits))
 }
 
-pub(super) fn write(features: &Element, out: &mut Vec<u8>) {
+pub(crate) fn write(features: &Element, out: &mut Vec<u8>) {
     // The prefix is declared by the header, which a stand-alone element cannot know.
     out.extend_from_slice(b"<stream:features>");
     for feature in features.elements() {
@@ -57,7 +57,7 @@ fn features() -> Element {
 }
 
 /// XEP-0478.
-fn limits(announced: Announced) -> Option<Element> {
+pub(crate) fn limits(announced: Announced) -> Option<Element> {
     let limit = |name, value: String| Element::new(name, ns::STREAM_LIMITS).text(&value);
     let max_bytes = announced.max_bytes.map(|bytes| limit("max-bytes", bytes.to_string()));
     let idle_seconds = announced.idle_seconds.map(|seconds| limit("idle-seconds", seconds.to_string()));

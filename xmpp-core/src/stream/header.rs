@@ -55,7 +55,7 @@ pub(super) fn language_tag(lang: Option<&str>) -> Option<&str> {
 }
 
 /// At least 1.0, compared as numbers (section 4.7.5).
-pub(super) fn is_supported_version(version: Option<&str>) -> bool {
+pub(crate) fn is_supported_version(version: Option<&str>) -> bool {
     let major = version.and_then(|version| version.split_once('.')).map(|(major, _)| major);
     let digits = major.unwrap_or_default().trim_start_matches('0');
     !digits.is_empty() && digits.bytes().all(|byte| byte.is_ascii_digit())

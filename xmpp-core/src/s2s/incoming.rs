@@ -1,0 +1,202 @@
+//! The negotiation of a stream that another server opens.
+//!
+//! ```text
+//! Header > StartTls > [TLS] > Header > Auth -+-> (Response) > Header > authenticated by EXTERNAL
+//!    direct TLS begins here ^                +-> dialback, which goes on for as long as the stream does
+//! ```
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+
+use super::dialback::Dialback;
+use super::{Features, Pair, domain, error, write_header};
+use crate::stream::features;
+use crate::stream::header::is_supported_version;
+use crate::{Element, Frame, Jid, StreamCondition, StreamError, StreamHeader, ns};
+
+/// The answers that a negotiation needs from its server.
+pub trait Host {
+    /// Refuses a stream to a domain that is not this server's, or from one that is not welcome.
+    fn admit(&self, ours: &str, theirs: Option<&str>) -> Result<(), StreamError>;
+    /// Is the certificate of the other end valid for this domain?
+    fn is_certified(&self, theirs: &str) -> bool;
+    /// An id that nobody can guess: dialback rests on it.
+    fn stream_id(&self) -> String;
+}
+
+pub struct Incoming {
+    expects: Expect,
+    is_encrypted: bool,
+    max_bytes: usize,
+    /// The pair to which EXTERNAL was offered.
+    certified: Option<Pair>,
+    /// The id of the newest response header.
+    pub id: String,
+    /// The other server takes stanzas on this stream, too (XEP-0288).
+    pub is_bidi: bool,
+}
+
+#[derive(Clone)]
+enum Expect {
+    Header,
+    StartTls { ours: Jid },
+    Auth,
+    Response,
+    HeaderOf(Pair),
+}
+
+/// The caller's next move, once it has sent the bytes.
+#[derive(Debug, PartialEq)]
+pub enum Step {
+    Read,
+    /// Shake hands with the certificate of this domain, and reset the scanner.
+    StartTls {
+        ours: Jid,
+    },
+    /// Reset the scanner.
+    Restart,
+    /// The negotiation is over, and EXTERNAL has authenticated this pair.
+    Authenticated(Pair),
+    /// The other server has chosen dialback, and nothing is authenticated by that.
+    Dialback(Dialback),
+    /// The other server ended the stream, with this error or without one.
+    Ended(Option<StreamError>),
+}
+
+impl Incoming {
+    pub fn new(is_encrypted: bool, max_bytes: usize) -> Incoming {
+        Incoming {
+            expects: Expect::Header,
+            is_encrypted,
+            max_bytes,
+            certified: None,
+            id: String::new(),
+            is_bidi: false,
+        }
+    }
+
+    pub fn handle_frame(
+        &mut self,
+        frame: Frame,
+        host: &impl Host,
+        out: &mut Vec<u8>,
+    ) -> Result<Step, StreamError> {
+        match frame {
+            Frame::Header(header) => self.handle_header(&header, host, out),
+            Frame::Element(element) => self.handle_element(&element, out),
+            Frame::Close => Ok(Step::Ended(None)),
+            Frame::Stanza(_) | Frame::Malformed(_) => {
+                Err(error(StreamCondition::NotAuthorized, "a stanza before authentication"))
+            }
+        }
+    }
+
+    /// Writes a response header if one is due: a stream error needs it before itself (RFC 6120 section 4.9.1.2).
+    pub fn prepare_error(&self, host: &impl Host, out: &mut Vec<u8>) {
+        if matches!(self.expects, Expect::Header | Expect::HeaderOf(_)) {
+            write_header(None, None, Some(&host.stream_id()), out);
+        }
+    }
+
+    fn handle_header(
+        &mut self,
+        header: &StreamHeader,
+        host: &impl Host,
+        out: &mut Vec<u8>,
+    ) -> Result<Step, StreamError> {
+        let ours = header.to.as_deref().and_then(domain);
+        let ours =
+            ours.ok_or_else(|| error(StreamCondition::HostUnknown, "the stream's 'to' names no domain"))?;
+        let no_domain = || error(StreamCondition::InvalidFrom, "the stream's 'from' is no domain");
+        let theirs = header.from.as_deref().map(|from| domain(from).ok_or_else(no_domain)).transpose()?;
+        host.admit(ours.as_str(), theirs.as_ref().map(Jid::as_str))?;
+        if !is_supported_version(header.version.as_deref()) {
+            return Err(error(
+                StreamCondition::UnsupportedVersion,
+                "TLS is required, and with it version 1.0",
+            ));
+        }
+        self.id = host.stream_id();
+        write_header(Some(&ours), theirs.as_ref(), Some(&self.id), out);
+        if !self.is_encrypted {
+            features::write(&features::tls_only(), out);
+            self.expects = Expect::StartTls { ours };
+            return Ok(Step::Read);
+        }
+        // Dialback has no restart, so the features of an authenticated stream are offered before it too.
+        let max_bytes = Some(self.max_bytes);
+        let offer =
+            Features { dialback_errors: true, stream_management: true, max_bytes, ..Features::default() };
+        if let Expect::HeaderOf(pair) = std::mem::replace(&mut self.expects, Expect::Auth) {
+            if ours != pair.ours || theirs.is_some_and(|theirs| theirs != pair.theirs) {
+                return Err(error(StreamCondition::InvalidFrom, "the stream's domains have changed"));
+            }
+            offer.write(out);
+            return Ok(Step::Authenticated(pair));
+        }
+        // Many servers give up when EXTERNAL fails, so it is offered only where it will succeed.
+        let theirs = theirs.filter(|theirs| host.is_certified(theirs.as_str()));
+        self.certified = theirs.map(|theirs| Pair { ours, theirs });
+        Features { external: self.certified.is_some(), bidi: true, ..offer }.write(out);
+        Ok(Step::Read)
+    }
+
+    fn handle_element(&mut self, element: &Element, out: &mut Vec<u8>) -> Result<Step, StreamError> {
+        Ok(match (self.expects.clone(), element.ns(), element.name()) {
+            (_, ns::STREAM, "error") => Step::Ended(StreamError::from_element(element)),
+            (Expect::StartTls { ours }, ns::TLS, "starttls") => {
+                Element::new("proceed", ns::TLS).write(ns::SERVER, out);
+                (self.expects, self.is_encrypted) = (Expect::Header, true);
+                Step::StartTls { ours }
+            }
+            (Expect::StartTls { .. }, ..) => {
+                return Err(error(StreamCondition::PolicyViolation, "TLS is required"));
+            }
+            (Expect::Auth, ns::BIDI, "bidi") => {
+                self.is_bidi = true;
+                Step::Read
+            }
+            (Expect::Auth, ns::DIALBACK, _) => Step::Dialback(Dialback::read(element)?),
+            (Expect::Auth, ns::SASL, "auth") => {
+                if element.attribute("mechanism") != Some("EXTERNAL") || self.certified.is_none() {
+                    self.refuse("invalid-mechanism", out)
+                } else if element.content().trim().is_empty() {
+                    // RFC 6120 section 6.4.2: no initial response.
+                    Element::new("challenge", ns::SASL).write(ns::SERVER, out);
+                    self.expects = Expect::Response;
+                    Step::Read
+                } else {
+                    self.authorize(element.content().trim(), out)
+                }
+            }
+            (Expect::Response, ns::SASL, "response") => self.authorize(element.content().trim(), out),
+            (_, ns::SASL, "abort") => self.refuse("aborted", out),
+            (Expect::Auth, ns::SM, "enable" | "resume") => {
+                out.extend(crate::sm::failed(crate::Condition::UnexpectedRequest, None));
+                Step::Read
+            }
+            _ => return Err(StreamCondition::UnsupportedStanzaType.into()),
+        })
+    }
+
+    /// XEP-0178 section 3: the authorization identity is empty, or the domain of the stream's header.
+    fn authorize(&mut self, response: &str, out: &mut Vec<u8>) -> Step {
+        let Ok(identity) = STANDARD.decode(if response == "=" { "" } else { response }) else {
+            return self.refuse("incorrect-encoding", out);
+        };
+        let named = str::from_utf8(&identity).ok().and_then(domain);
+        let is_named = |pair: &Pair| identity.is_empty() || named.as_ref() == Some(&pair.theirs);
+        let Some(pair) = self.certified.clone().filter(is_named) else {
+            return self.refuse("invalid-authzid", out);
+        };
+        Element::new("success", ns::SASL).write(ns::SERVER, out);
+        self.expects = Expect::HeaderOf(pair);
+        Step::Restart
+    }
+
+    fn refuse(&mut self, condition: &str, out: &mut Vec<u8>) -> Step {
+        Element::new("failure", ns::SASL).child(Element::new(condition, ns::SASL)).write(ns::SERVER, out);
+        self.expects = Expect::Auth;
+        Step::Read
+    }
+}

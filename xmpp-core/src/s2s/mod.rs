@@ -1,0 +1,86 @@
+//! Streams between servers (RFC 6120, XEP-0178, XEP-0220, XEP-0288): frames in, bytes and steps out. Sockets, DNS and
+//! certificates are the caller's.
+
+pub mod dialback;
+mod features;
+pub mod incoming;
+pub mod outgoing;
+#[cfg(test)]
+mod tests;
+
+pub use features::Features;
+
+use crate::xml::escape;
+use crate::{Jid, Stanza, StreamCondition, StreamError};
+
+/// A domain of this server and one of another. A stream carries the stanzas of the pairs that were authenticated on it.
+#[derive(Debug, Clone, PartialEq, Eq, Hash)]
+pub struct Pair {
+    pub ours: Jid,
+    pub theirs: Jid,
+}
+
+/// How the initiating server proved its domain.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Proof {
+    /// By its certificate (XEP-0178).
+    External,
+    /// By a key that the server behind its DNS records confirmed (XEP-0220).
+    Dialback,
+}
+
+impl Pair {
+    /// `None` unless both are domains.
+    pub fn new(ours: &str, theirs: &str) -> Option<Pair> {
+        Some(Pair { ours: domain(ours)?, theirs: domain(theirs)? })
+    }
+}
+
+impl Proof {
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Proof::External => "EXTERNAL",
+            Proof::Dialback => "dialback",
+        }
+    }
+}
+
+/// Finds the pair that a received stanza belongs to (RFC 6120 sections 8.1.1.2 and 8.1.2.2), as its place in `pairs`.
+pub fn find_pair<'a>(pairs: impl Iterator<Item = &'a Pair>, stanza: &Stanza) -> Result<usize, StreamError> {
+    let mut pairs = pairs.enumerate().peekable();
+    if pairs.peek().is_none() {
+        return Err(error(StreamCondition::NotAuthorized, "no domain is authenticated on this stream"));
+    }
+    let (Some(from), Some(to)) = (&stanza.from, &stanza.to) else {
+        return Err(error(StreamCondition::ImproperAddressing, "a stanza lacks a valid 'from' or 'to'"));
+    };
+    let (ours, theirs) = (to.domain(), from.domain());
+    let mut to_us = pairs.filter(|(_, pair)| pair.ours.as_str() == ours).peekable();
+    if to_us.peek().is_none() {
+        return Err(error(StreamCondition::HostUnknown, format!("this stream does not lead to {ours}")));
+    }
+    let found = to_us.find(|(_, pair)| pair.theirs.as_str() == theirs).map(|(at, _)| at);
+    found.ok_or_else(|| {
+        error(StreamCondition::InvalidFrom, format!("{theirs} is not authenticated on this stream"))
+    })
+}
+
+fn domain(text: &str) -> Option<Jid> {
+    Jid::parse(text).ok().filter(|jid| jid.local().is_none() && jid.is_bare())
+}
+
+fn error(condition: StreamCondition, text: impl Into<std::borrow::Cow<'static, str>>) -> StreamError {
+    StreamError::new(condition).with_text(text)
+}
+
+/// Older servers understand dialback under the prefix `db` alone (XEP-0220 section 2.1.1).
+fn write_header(from: Option<&Jid>, to: Option<&Jid>, id: Option<&str>, out: &mut Vec<u8>) {
+    out.extend_from_slice(
+        b"<?xml version='1.0'?><stream:stream xmlns='jabber:server' \
+          xmlns:stream='http://etherx.jabber.org/streams' xmlns:db='jabber:server:dialback'",
+    );
+    for (name, value) in [("from", from.map(Jid::as_str)), ("to", to.map(Jid::as_str)), ("id", id)] {
+        value.into_iter().for_each(|value| escape::attribute(name, value, out));
+    }
+    out.extend_from_slice(b" version='1.0'>");
+}
