@@ -713,5 +713,8 @@ ALTER TABLE secret
     ADD COLUMN saslprep_stored_key bytea,
     ADD COLUMN saslprep_server_key bytea;
 
-INSERT INTO meerkat_schema (one, version, prepared, changed) VALUES (true, 11, 11, now());
+-- No table changes. From here on the domain meerkat.invalid has accounts of the server's own: one for each route to another
+-- server or to a component, and one whose items are the domains that were added at run time.
+
+INSERT INTO meerkat_schema (one, version, prepared, changed) VALUES (true, 12, 12, now());
 COMMIT;

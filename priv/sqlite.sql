@@ -238,7 +238,9 @@ INSERT INTO meerkat_schema (one, prepared, knows, probed, since)
 -- that does not know them sets another password by deleting the account's rows and inserting new ones.
 ALTER TABLE secret ADD COLUMN saslprep_stored_key BLOB;
 ALTER TABLE secret ADD COLUMN saslprep_server_key BLOB;
+-- No table changes. From here on the domain meerkat.invalid has accounts of the server's own: one for each route to another
+-- server or to a component, and one whose items are the domains that were added at run time.
 
-UPDATE meerkat_schema SET prepared = 11, knows = 11;
-PRAGMA application_id = 1298875458; PRAGMA user_version = 11;
+UPDATE meerkat_schema SET prepared = 12, knows = 12;
+PRAGMA application_id = 1298875458; PRAGMA user_version = 12;
 COMMIT;

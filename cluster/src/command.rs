@@ -29,7 +29,7 @@ pub enum Command {
         session: SessionId,
         from: SessionId,
     },
-    /// A session of a node that was declared down while it lived. Unlike `Open` it replaces nobody:
+    /// A claim, or a session of a node that was declared down while it lived. Unlike `Open` it replaces nobody:
     /// whoever took the address meanwhile keeps it.
     Reopen {
         jid: Jid,
@@ -79,6 +79,17 @@ pub enum Reply {
     Upgraded,
     /// The command spoke of a session, a boot or a node that is not there.
     Unknown,
+}
+
+impl Reply {
+    /// Whether a `Reopen` has got its address.
+    pub(crate) fn claimed(self) -> Option<bool> {
+        match self {
+            Reply::Reopened(_) => Some(true),
+            Reply::Taken => Some(false),
+            _ => None,
+        }
+    }
 }
 
 /// A session that went with its node, and who is to be given what waits if it was the first willing one.

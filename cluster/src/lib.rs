@@ -27,6 +27,7 @@ use xmpp_core::{BareJid, Jid};
 pub use command::{BATCH_MAX_COMMANDS, Batch, Command, LostSession, Reply};
 pub use member::{ClusterStatus, Events, Member, MemberParts, NoEvents, NodeStatus, Role, UpgradeError};
 pub use messages::{MessageReceiver, MessageSender};
+pub use owner_node::{CANDIDATES, RESERVED_DOMAIN, is_claim, rendezvous};
 pub use raft::{LogError, MemoryDisk, NodeAddress, StartError, force_new_cluster, last_log};
 pub use settings::{BadSetting, Settings};
 pub use single::SingleNode;
@@ -146,6 +147,16 @@ pub trait Cluster: Send + Sync {
     fn next_session(&self) -> SessionId;
     /// Binds. Idempotent by session id.
     fn open<'a>(&'a self, jid: &'a Jid, session: SessionId) -> Fut<'a, Result<Opened, ClusterError>>;
+    /// Takes an address of [`RESERVED_DOMAIN`] unless somebody has it: false then. Idempotent by session id. After an error
+    /// the claim may still come about, so that its caller asks again or closes it. The `willing_since` of a claim that is
+    /// willing is its epoch: that of each later holder is greater.
+    fn claim<'a>(
+        &'a self,
+        jid: &'a Jid,
+        session: SessionId,
+        presence: Presence,
+    ) -> Fut<'a, Result<bool, ClusterError>>;
+
     /// Goes on here, as `session`, with what was `from` on another node: its presence and its place stay as they
     /// are, and nobody is replaced. `Unknown`: `from` has ended, or another session has its address.
     fn take_over<'a>(
@@ -193,15 +204,18 @@ pub trait Cluster: Send + Sync {
     fn node(&self, _node: NodeId) -> Option<NodeRecord> {
         None
     }
-    /// The sessions of a node, in no order. From memory.
+    /// The sessions of a node without its claims, in no order. From memory.
     fn sessions_on(&self, _node: NodeId) -> Vec<Entry> {
         Vec::new()
     }
-    /// Which of them does what one of them is to do for this account: the same answer on every node that
-    /// knows of the same nodes.
+    /// The node that does what one node is to do for this account: one of the [`CANDIDATES`], or without any, one of those
+    /// that are up. The same answer on every node whose table is as far.
     fn owner_node(&self, account: &BareJid) -> NodeId {
-        owner_node::owner_node(&self.nodes(), account).unwrap_or(self.this_node().0)
+        let candidates: Vec<NodeId> = self.find(&CANDIDATES).iter().map(|entry| entry.session.node).collect();
+        let owner = owner_node::owner_node(&candidates, account);
+        owner.or_else(|| owner_node::owner_node(&self.nodes(), account)).unwrap_or(self.this_node().0)
     }
+
     /// Gives the peer message back when the link's queue is full or the node is not known.
     fn send(&self, node: NodeId, message: EncodedMessage) -> Result<(), EncodedMessage>;
 }

@@ -1,13 +1,31 @@
 //! Which node does what one node is to do for an account: rendezvous hashing, so that a node's coming
 //! or going moves only what it takes or leaves.
 
-use xmpp_core::BareJid;
+use std::sync::LazyLock;
+
+use xmpp_core::{BareJid, Jid};
 
 use crate::NodeId;
 
+/// The domain of claims: entries of the session table by which one node, and no other, has a task. No DNS has it
+/// (RFC 6761 section 6.4).
+pub const RESERVED_DOMAIN: &str = "meerkat.invalid";
+
+/// A node is a candidate for owner node while it claims a resource of this address: from its start until it drains.
+pub static CANDIDATES: LazyLock<BareJid> =
+    LazyLock::new(|| BareJid::new(Some("candidates"), RESERVED_DOMAIN).expect("a constant address"));
+
+pub fn is_claim(jid: &Jid) -> bool {
+    jid.domain() == RESERVED_DOMAIN
+}
+
 pub fn owner_node(nodes: &[NodeId], account: &BareJid) -> Option<NodeId> {
-    let account = hash(account.as_str().as_bytes());
-    nodes.iter().copied().max_by_key(|node| (mix(account ^ mix(u64::from(node.0))), *node))
+    nodes.iter().copied().max_by_key(|node| (rendezvous(account.as_str(), node.0.into()), *node))
+}
+
+/// The weight of a candidate for a key. The heaviest has the key.
+pub fn rendezvous(key: &str, candidate: u64) -> u64 {
+    mix(hash(key.as_bytes()) ^ mix(candidate))
 }
 
 /// FNV-1a: every node must come to the same number, now and with later versions.

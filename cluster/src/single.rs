@@ -56,6 +56,16 @@ impl Cluster for SingleNode {
         Box::pin(std::future::ready(opened))
     }
 
+    fn claim<'a>(
+        &'a self,
+        jid: &'a Jid,
+        session: SessionId,
+        presence: Presence,
+    ) -> Fut<'a, Result<bool, ClusterError>> {
+        let command = Command::Reopen { jid: jid.clone(), session, presence };
+        Box::pin(std::future::ready(self.apply(command, Reply::claimed)))
+    }
+
     fn take_over<'a>(
         &'a self,
         jid: &'a Jid,

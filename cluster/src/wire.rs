@@ -11,6 +11,7 @@
 //! ```text
 //! 1  what the first release writes
 //! 2  the command V and the request V, by which the version rises (`command.rs`, `envelope.rs`)
+//! 3  claims in the session table (`owner_node.rs`); the peer messages of routes to other servers and components
 //! ```
 //!
 //! A new kind of command, request or peer message, and another form of one, belongs to the newest version of this table; once
@@ -23,7 +24,7 @@ use xmpp_core::Jid;
 /// The version of a cluster that says nothing of versions.
 pub const FIRST: u8 = 1;
 /// The newest version that this build reads. It reads all before it, too: they are on disks. A new cluster begins with it.
-pub const READS: u8 = 2;
+pub const READS: u8 = 3;
 
 /// The bytes are not what their version says they are.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

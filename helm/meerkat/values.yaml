@@ -43,7 +43,7 @@ service:
   lb:
     # Whether the service NAME-lb of the type LoadBalancer is there, by which clients come in.
     enabled: true
-    # Its ports, of 5222 (STARTTLS), 5223 (TLS from the first byte), 5280 (HTTP) and 5443 (HTTPS).
+    # Its ports, of 5222 (STARTTLS), 5223 (TLS from the first byte), 5269 and 5270 (other servers), 5280 (HTTP) and 5443 (HTTPS).
     ports: [5222]
     # Local: servers see the clients' addresses, to which several limits apply. Cluster: they see those of nodes.
     externalTrafficPolicy: Local

@@ -13,9 +13,7 @@ use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
 use hyper_util::client::legacy::Client;
 use hyper_util::client::legacy::connect::HttpConnector;
 use hyper_util::rt::TokioExecutor;
-use rustls::pki_types::CertificateDer;
-use rustls::pki_types::pem::PemObject;
-use rustls::{ClientConfig, RootCertStore};
+use rustls::ClientConfig;
 
 const LARGEST_ANSWER_BYTES: usize = 1 << 20;
 
@@ -42,9 +40,8 @@ impl HttpClient {
     /// Trusts the authorities of a PEM file, or else the system's.
     pub fn new(authorities: Option<&Path>, limit: Duration) -> Result<HttpClient, HttpError> {
         let roots = match authorities {
-            Some(file) => {
-                read_roots(file).map_err(|why| HttpError::Authorities { file: file.into(), why })?
-            }
+            Some(file) => crate::tls::read_roots(file)
+                .map_err(|why| HttpError::Authorities { file: file.into(), why })?,
             None => crate::tls::system_roots(),
         };
         let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
@@ -67,14 +64,6 @@ impl HttpClient {
         };
         tokio::time::timeout(self.limit, exchange).await.map_err(|_| HttpError::Timeout(self.limit))?
     }
-}
-
-fn read_roots(file: &Path) -> Result<RootCertStore, String> {
-    let mut roots = RootCertStore::empty();
-    for certificate in CertificateDer::pem_file_iter(file).map_err(|error| error.to_string())? {
-        roots.add(certificate.map_err(|error| error.to_string())?).map_err(|error| error.to_string())?;
-    }
-    if roots.is_empty() { Err("there is no certificate in it".to_owned()) } else { Ok(roots) }
 }
 
 /// Only the innermost cause says what happened: the outer ones are "client error" and the like.

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use xmpp_core::{Element, ns};
 
 use crate::router::hooks::{
-    AnswerIq, OnDelivered, OnOffline, OnReceived, OnSent, OnSession, RegisterAccount,
+    AnswerIq, OnDelivered, OnOffline, OnReceived, OnRemote, OnSent, OnSession, RegisterAccount,
 };
 
 /// The askers whom a handler answers, and about whom.
@@ -35,6 +35,7 @@ pub struct ModuleRegistry {
     pub delivered: Vec<(&'static str, Arc<dyn OnDelivered>)>,
     pub offline: Vec<(&'static str, Arc<dyn OnOffline>)>,
     pub session: Vec<(&'static str, Arc<dyn OnSession>)>,
+    pub remote: Vec<(&'static str, Arc<dyn OnRemote>)>,
     /// By namespace of the query.
     pub server_iq: HashMap<&'static str, (&'static str, Arc<dyn AnswerIq>)>,
     pub account_iq: HashMap<&'static str, (&'static str, Arc<dyn AnswerIq>)>,
@@ -63,10 +64,12 @@ pub struct Identity {
     pub name: Option<&'static str>,
 }
 
-/// A service of each served domain, at `LABEL.DOMAIN`. It is routed to inside: no DNS need know of it.
+/// A service of each served domain, at `LABEL.DOMAIN`. DNS need know of it only for the sake of other servers.
 pub struct Service {
     /// As disco shows it.
     pub name: &'static str,
+    /// Sees every stanza for an address of its domain. An IQ to the domain itself that it lets pass goes on to `iq`.
+    pub stanzas: Option<Arc<dyn OnReceived>>,
     /// By namespace of the query, disco's included.
     pub iq: HashMap<&'static str, Arc<dyn AnswerIq>>,
 }
@@ -110,6 +113,10 @@ impl RegistryBuilder {
 
     pub fn on_session(&mut self, hook: Arc<dyn OnSession>) {
         self.registry.session.push((self.module, hook));
+    }
+
+    pub fn on_remote(&mut self, hook: Arc<dyn OnRemote>) {
+        self.registry.remote.push((self.module, hook));
     }
 
     pub fn archives(&mut self) {
@@ -161,14 +168,8 @@ impl RegistryBuilder {
         self.registry.server_nodes.push(Box::new(node));
     }
 
-    /// A service at `label.DOMAIN` of each domain, which answers what is listed.
-    pub fn service(
-        &mut self,
-        label: &'static str,
-        name: &'static str,
-        iq: impl IntoIterator<Item = (&'static str, Arc<dyn AnswerIq>)>,
-    ) {
-        let service = Service { name, iq: iq.into_iter().collect() };
+    /// A service at `label.DOMAIN` of each domain.
+    pub fn service(&mut self, label: &'static str, service: Service) {
         if self.registry.services.insert(label, service).is_some() {
             self.errors.push(format!("two modules serve {label}.DOMAIN; one is {}", self.module));
         }

@@ -1,38 +1,41 @@
 //! A node, built in one place and in reading order: store, router, modules, TLS, connections.
 
+mod commands;
 mod draining;
 mod monitoring;
 mod parts;
+mod ports;
+mod settings;
 mod start_error;
 #[cfg(test)]
 mod transfer_tests;
 mod work;
 
+pub use commands::NodeCommand;
 pub use draining::Drained;
+pub use ports::Listening;
 pub use start_error::StartError;
 
-use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use arc_swap::ArcSwap;
-use cluster::Cluster;
+use cluster::{Cluster, SessionId};
 use tokio::sync::watch;
 use tokio::time::Instant;
 
 use crate::accounts::Accounts;
 use crate::c2s::C2s;
-use crate::c2s::admission::Admission;
-use crate::c2s::listener::Listener;
 use crate::clock::Clock;
 use crate::cold::Cold;
-use crate::config::{self, Config, MainStore, NodeName};
+use crate::component::Components;
+use crate::config::{Config, MainStore, NodeName};
 use crate::directory::Directory;
 use crate::events::Events;
 use crate::expiry::ExpiryClock;
-use crate::http::{self, Http};
+use crate::http::Http;
 use crate::job_lease;
 use crate::membership::{Membership, Opening};
 use crate::modules::{self, Parts};
@@ -40,15 +43,18 @@ use crate::passwords::Passwords;
 use crate::plugins;
 use crate::router::peers::{Drain, PeerReceiver};
 use crate::router::{Router, StanzaIds};
+use crate::s2s::S2s;
 use crate::storage::{Fut, Job, Store};
+use crate::streams::admission::Admission;
 use crate::telemetry::health::{Condition, Health};
 use crate::telemetry::labels::Queue;
 use crate::telemetry::metrics::Metrics;
 use crate::telemetry::traces::Tracer;
-use crate::tls::{CertificateError, Tls};
+use crate::tls::{Tls, Trust};
 use crate::uploads::{PublicUrl, Uploads};
 use monitoring::Monitoring;
 use parts::{Shared, cold, domains, events, plan, shared_key, uploads};
+use settings::Sources;
 
 /// What clients may take to close their connections when the server stops.
 const LAST_READS: Duration = Duration::from_secs(1);
@@ -57,6 +63,8 @@ pub struct Node {
     pub membership: Arc<Membership>,
     pub router: Arc<Router>,
     pub c2s: Arc<C2s>,
+    s2s: Arc<S2s>,
+    components: Arc<Components>,
     pub directory: Arc<Directory>,
     pub uploads: Arc<Uploads>,
     /// Over the store, where there are cold files or may be.
@@ -76,6 +84,13 @@ pub struct Node {
     holder: Arc<str>,
     /// As it is now; shared with the modules.
     config: Arc<ArcSwap<Config>>,
+    /// Held while the settings are replaced.
+    sources: parking_lot::Mutex<Sources>,
+    /// Of two reads of the domains the later one is applied later.
+    reading_domains: tokio::sync::Mutex<()>,
+    domains_changed: tokio::sync::Notify,
+    /// Its claim as a candidate for owner node.
+    candidacy: SessionId,
     stopping: watch::Sender<bool>,
     /// No client is taken any more: it drains, or stops.
     closing: watch::Sender<bool>,
@@ -128,13 +143,6 @@ impl ClusterParts {
         let membership = Membership::open(opening).await.map_err(StartError::Cluster)?;
         Ok(ClusterParts { membership, arrivals, monitoring })
     }
-}
-
-/// Where a node listens.
-pub struct Listening {
-    pub c2s: Vec<(SocketAddr, config::TlsMode)>,
-    pub http: Vec<(SocketAddr, config::HttpTls)>,
-    pub metrics: Vec<SocketAddr>,
 }
 
 impl Node {
@@ -205,7 +213,7 @@ impl Node {
             StanzaIds::new(&stanza_id_key),
             Accounts::new(store.clone(), config.storage.cached_accounts as usize, accounts),
         );
-        arrivals.attach(&router);
+        router.routes.config.store(config.clone());
         let passwords = Arc::new(Passwords::new(
             config.auth.hashing_threads as usize,
             config.auth.hashing_queue as usize,
@@ -224,6 +232,7 @@ impl Node {
             events: events.as_ref().map(|events| events.offers.clone()),
         };
         router.set_modules(modules::install(&parts).map_err(StartError::Modules)?);
+        arrivals.attach(&router);
 
         let tls = Tls::start(&config.tls, &config.general.hosts, data_dir, ticket_key)
             .map(Arc::new)
@@ -244,11 +253,17 @@ impl Node {
             closes,
         );
         let http = Http::new(uploads.clone(), tls.clone(), &config, metrics.clone());
+        let trust = Trust::new(config.s2s.ca.as_deref()).map_err(StartError::Authorities)?;
+        let s2s =
+            S2s::new(router.clone(), tls.clone(), trust, &shared_key::<32>(&store, "s2s.dialback").await?);
         store_is_well.good();
         let node = Node {
+            candidacy: router.cluster.next_session(),
+            components: Components::new(router.clone()),
             membership,
             router,
             c2s,
+            s2s,
             directory,
             uploads,
             cold,
@@ -263,6 +278,9 @@ impl Node {
             started: Instant::now(),
             holder: job_lease::holder(),
             config: live,
+            sources: Sources { configured: config, stored: Default::default() }.into(),
+            reading_domains: Default::default(),
+            domains_changed: Default::default(),
             stopping: watch::Sender::new(false),
             closing,
             draining: Default::default(),
@@ -270,32 +288,22 @@ impl Node {
             store_is_well,
             listens,
         };
-        Ok(Arc::new(node))
+        let node = Arc::new(node);
+        let _ = node.router.peers.commands.set(Arc::<Node>::downgrade(&node));
+        node.read_domains().await.map_err(StartError::Store)?;
+        Ok(node)
     }
 
     /// Listens on every configured port.
     pub fn listen(self: &Arc<Self>) -> Result<Listening, StartError> {
         let config = self.config.load_full();
-        let mut listening = Listening { c2s: Vec::new(), http: Vec::new(), metrics: Vec::new() };
-        for (index, settings) in config.listen.c2s.iter().enumerate() {
-            let address = SocketAddr::new(settings.ip, settings.port);
-            let refused =
-                |error| StartError::Listen { address, key: format!("listen.c2s[{index}].port"), error };
-            let listener = Listener::bind(settings).map_err(refused)?;
-            listening.c2s.push((listener.address().map_err(refused)?, settings.tls));
-            tokio::spawn(listener.run(self.c2s.clone(), self.closing.subscribe()));
+        if !config.listen.s2s.is_empty() {
+            tokio::spawn(self.s2s.clone().start());
         }
-        for (index, settings) in config.listen.http.iter().enumerate() {
-            let address = SocketAddr::new(settings.ip, settings.port);
-            let refused =
-                |error| StartError::Listen { address, key: format!("listen.http[{index}].port"), error };
-            let listener = http::Listener::bind(settings).map_err(refused)?;
-            listening.http.push((listener.address().map_err(refused)?, settings.tls));
-            tokio::spawn(listener.run(self.http.clone(), self.closing.subscribe()));
-        }
+        let listening = self.open_ports(&config)?;
         self.uploads.reached_at(PublicUrl::listening(&listening.http));
-        self.monitoring.shows(self);
-        listening.metrics = self.monitoring.listen(&config, &self.metrics)?;
+        tokio::spawn(self.clone().own_routes());
+        tokio::spawn(self.clone().follow_domains());
         tokio::spawn(self.uploads.clone().clean(self.turn(Job::Expiry)));
         self.cold.iter().for_each(|cold| self.tend(cold));
         self.events.iter().for_each(Events::start);
@@ -307,29 +315,6 @@ impl Node {
         tokio::spawn(self.clone().finish_upgrade());
         self.listens.good();
         Ok(listening)
-    }
-
-    pub fn config(&self) -> Arc<Config> {
-        self.config.load_full()
-    }
-
-    /// Takes up what a new configuration changes without a restart. Gives every change, with whether
-    /// it applies now, and the certificates that cannot be used. Reads files: not for the reactor.
-    pub fn reload(&self, mut new: Config) -> (Vec<config::Change>, Vec<CertificateError>) {
-        let old = self.config.load_full();
-        if new.general.data_dir.is_none() {
-            new.settle(self.data_dir.clone());
-        }
-        let changes = config::diff(&old, &new);
-        let new = Arc::new(config::reloaded(&old, &new));
-        self.router.domains.store(Arc::new(domains(&new)));
-        self.router.tracer.reload(&new.tracing);
-        let refused = self.tls.reload(&new.tls, &new.general.hosts);
-        // Before the streams ask the modules for their features.
-        self.config.store(new.clone());
-        self.http.reload(&new);
-        self.c2s.reload(new);
-        (changes, refused)
     }
 
     pub fn is_stopping(&self) -> bool {
@@ -385,6 +370,7 @@ impl Node {
             }
         };
         let _ = tokio::time::timeout(LAST_READS, ended).await;
+        self.drain_routes().await;
         if tokio::time::timeout(LAST_READS, self.without_connections()).await.is_err() {
             self.http.cut_off();
             let _ = tokio::time::timeout(LAST_READS, self.without_connections()).await;

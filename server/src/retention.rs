@@ -54,7 +54,9 @@ pub async fn keep(turn: &mut JobLease, config: &Config, now: Millis) -> Result<u
 pub async fn tend(turn: &mut JobLease, config: &Config, now: Millis) -> Result<Tended, StoreError> {
     let Some(lease) = turn.take().await? else { return Ok(Tended::default()) };
     let before = longest(config).map(|days| now.saturating_sub(days.saturating_mul(DAY)));
-    let domains = config.general.hosts.iter().map(|host| host.as_str().to_owned()).collect();
+    // Accounts of routes have no archive for which a month would have to stay.
+    let hosts = config.general.hosts.iter().map(|host| host.as_str());
+    let domains = hosts.chain([cluster::RESERVED_DOMAIN]).map(str::to_owned).collect();
     turn.store.tend_archives(&lease, &Keep { domains, before }).await
 }
 

@@ -19,6 +19,7 @@ use crate::config::Config;
 use crate::directory::Directory;
 use crate::expiry::ExpiryClock;
 use crate::membership::on_server_runtime;
+use crate::module_registry::ModuleRegistry;
 use crate::modules::{self, Parts};
 use crate::passwords::Passwords;
 use crate::plugins::disk::Disk;
@@ -52,7 +53,14 @@ impl TestServer {
     }
 
     pub async fn with(config: Config, save: router::Save) -> TestServer {
-        TestServer::on(config, save, Arc::new(Memory::new()), Arc::new(SingleNode::new(Boot(1)))).await
+        TestServer::on(config, save, Arc::new(Memory::new()), Arc::new(SingleNode::new(Boot(1))), |_| {})
+            .await
+    }
+
+    /// With hooks of the test's own beside those of the modules.
+    pub async fn hooked(add: impl FnOnce(&mut ModuleRegistry)) -> TestServer {
+        let (store, cluster) = (Arc::new(Memory::new()), Arc::new(SingleNode::new(Boot(1))));
+        TestServer::on(Config::default(), router::Save::Always, store, cluster, add).await
     }
 
     /// One node of several, which share the store.
@@ -61,6 +69,7 @@ impl TestServer {
         save: router::Save,
         store: Arc<Memory>,
         cluster: Arc<dyn Cluster>,
+        add_hooks: impl FnOnce(&mut ModuleRegistry),
     ) -> TestServer {
         // What is taken is gone, for these tests to see; archives have scenarios of their own.
         config.modules.mam.enabled = false;
@@ -68,7 +77,11 @@ impl TestServer {
         config.auth.scram_iterations = 1;
         let domain = router::Domain { save, strict_iq: false };
         let by_name = ["example.com", "example.net"].map(|name| (name.to_owned(), domain.clone()));
-        let domains = Domains { default: "example.com".to_owned(), by_name: by_name.into_iter().collect() };
+        let domains = Domains {
+            default: "example.com".to_owned(),
+            by_name: by_name.into_iter().collect(),
+            ..Domains::default()
+        };
         let router = Router::new(
             store.clone(),
             cluster,
@@ -80,6 +93,7 @@ impl TestServer {
             Accounts::new(store.clone(), 1000, None),
         );
         let config = Arc::new(config);
+        router.routes.config.store(config.clone());
         let live = Arc::new(ArcSwap::new(config.clone()));
         let directory = Arc::new(Directory::new(&router, Arc::new(Passwords::new(1, 64)), live.clone()));
         let uploads = Uploads::new(
@@ -98,7 +112,9 @@ impl TestServer {
             uploads: Arc::new(uploads),
             events: None,
         };
-        router.set_modules(modules::install(&parts).expect("modules that do not contradict each other"));
+        let mut modules = modules::install(&parts).expect("modules that do not contradict each other");
+        add_hooks(&mut modules);
+        router.set_modules(modules);
         TestServer { router, store, directory, live }
     }
 
@@ -244,7 +260,8 @@ impl TestCluster {
     }
 
     async fn server(&self, member: &Arc<Member>, arrivals: &PeerReceiver) -> TestServer {
-        let server = TestServer::on(self.config.clone(), self.save, self.store.clone(), member.clone()).await;
+        let server =
+            TestServer::on(self.config.clone(), self.save, self.store.clone(), member.clone(), |_| {}).await;
         arrivals.attach(&server.router);
         server
     }

@@ -18,7 +18,7 @@ KEY = re.compile(r"( *)([A-Za-z0-9]+):")
 CHOICES = {
     "image.pullPolicy": ["Always", "IfNotPresent", "Never"],
     "certManager.kind": ["ClusterIssuer", "Issuer"],
-    "service.lb.ports": [5222, 5223, 5280, 5443],
+    "service.lb.ports": [5222, 5223, 5269, 5270, 5280, 5443],
     "service.lb.externalTrafficPolicy": ["Local", "Cluster"],
     "kafka.sasl": ["", "PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"],
 }

@@ -6,12 +6,12 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
-use server::c2s::memory_socket::pair;
 use server::clock::Clock;
 use server::config::{Config, TlsMode};
 use server::node::{ClusterParts, Node};
 use server::plugins::memory::Memory;
 use server::storage::{RosterItem, Store, Subscription, Users, Write, Written};
+use server::streams::memory_socket::pair;
 use server::telemetry::metrics::Metrics;
 use tempfile::TempDir;
 use xmpp_core::BareJid;

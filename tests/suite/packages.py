@@ -8,6 +8,7 @@ ALWAYS = ["build-essential", "pkg-config", "libssl-dev", "git"]
 OF_PARTS = {
     "unit": ["postgresql-15", "postgresql-client-15", "pgbouncer", "redis-server", "unbound", "curl", "openssl"],
     "interop": ["python3-venv", "openssl", "telnet", "go-sendxmpp", "tmux", "curl"],
+    "federation": ["python3-venv", "openssl", "curl", "iproute2", "unbound", "prosody", "lua-unbound", "ejabberd"],
     "kill": ["postgresql-15"],
     "chaos": ["postgresql-15", "iproute2", "iptables"],
     "upgrade": ["postgresql-15", "iproute2", "iptables"],
@@ -18,7 +19,10 @@ OF_PARTS = {
     "docker": ["docker.io", "docker-compose", "debootstrap", "iptables", "iproute2", "binutils", "go-sendxmpp", "kcat", "curl"],
     "count": ["valgrind"],
 }
-OF_LONG_PARTS = {"packaging": ["debhelper", "lintian", "debootstrap", "gdb"]}
+OF_LONG_PARTS = {
+    "packaging": ["debhelper", "lintian", "debootstrap", "gdb"],
+    "federation": ["postgresql-15", "iptables", "biboumi", "ngircd", "ldnsutils"],
+}
 # Where there are newer ones from elsewhere, Debian's would take their place.
 PROGRAMS = {
     "unit": {"java": "default-jre-headless", "mvn": "maven", "go": "golang"},

@@ -13,6 +13,7 @@ PARTS = {
     "lint": "format, licences, forbidden crates (Clippy has a say wherever something is compiled)",
     "unit": "tests in Rust: of single functions, of whole servers in one process, of every store and service",
     "interop": "clients that none of us wrote, against the real binary over TLS",
+    "federation": "other servers and components: Prosody, ejabberd, unbound, and peers that misbehave (needs root)",
     "kill": "SIGKILL at random moments under load; every acknowledged message accounted for",
     "chaos": "real servers that are one cluster, in network namespaces: faults under load (needs root)",
     "upgrade": "the same with servers as they were released first: to today's, and back again (needs root)",
@@ -27,19 +28,20 @@ PARTS = {
 }
 LONG_ONLY = {"upgrade", "helm", "storms", "fuzz"}
 # What they need beside the programs: installed while the compiler works.
-TOOLS = {"unit": ["kafka", "s3"], "interop": ["python", "node", "s3"], "chart": ["helm"], "helm": ["helm", "kubernetes"]}
+TOOLS = {"unit": ["kafka", "s3"], "interop": ["python", "node", "s3"], "federation": ["python"], "chart": ["helm"],
+         "helm": ["helm", "kubernetes"]}
 LONG = {"MEERKAT_OUTAGE_SECONDS": "60"}
 
 # What takes longest, in the order in which it begins, with how many processors it keeps busy, databases included. Everything
 # else takes one, for seconds. With more at a time all of it takes as long, and time limits are reached.
 LONGEST = {
     "server": 1, "interop": 0.5, "kafka": 0.5, "cluster": 0.5, "outages": 0.5, "stores": 1, "postgres": 1, "scenarios": 1,
-    "chaos": 1, "upgrade": 1, "meerkatctl": 1, "cold": 1, "count": 1, "redis": 1,
+    "federation": 1.5, "chaos": 1, "upgrade": 1, "meerkatctl": 1, "cold": 1, "count": 1, "redis": 1,
 }
 
 
 def described():
-    return "parts:\n" + "\n".join(f"  {name:9}{about}" for name, about in PARTS.items())
+    return "parts:\n" + "\n".join(f"  {name:12}{about}" for name, about in PARTS.items())
 
 
 def run(chosen, is_long, source, schedule):
@@ -148,10 +150,21 @@ def upgrade(source, _programs, binaries, _is_long):
     return in_networks("upgrade", ["--released", released, "upgrade"], 60, source, binaries)
 
 
-def in_networks(name, arguments, seconds, source, binaries):
-    if subprocess.run(["unshare", "--net", "--mount", "ip", "link", "add", "meerkats", "type", "bridge"],
-                      capture_output=True).returncode:
+def federation(source, _programs, _binaries, is_long):
+    command = ["tests/federation/run", *["--long"] * is_long]
+    return [job("federation", command, folder=source, limit=3600)] if has_networks("federation") else []
+
+
+def has_networks(name):
+    probe = ["unshare", "--net", "--mount", "ip", "link", "add", "meerkats", "type", "bridge"]
+    if subprocess.run(probe, capture_output=True).returncode:
         print(f"tests/run: no network namespaces may be made here (root is needed): {name} is left out", flush=True)
+        return False
+    return True
+
+
+def in_networks(name, arguments, seconds, source, binaries):
+    if not has_networks(name):
         return []
     return [job(name, ["tests/chaos/run", *arguments], folder=source, limit=3600, tells=r"^\| [a-z].*",
                 environment={"MEERKAT_CHAOS": str(binaries["chaos"]), "SECONDS_EACH": str(seconds)})]

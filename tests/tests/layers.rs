@@ -45,7 +45,7 @@ const RULES: &[Rule] = &[
     Rule {
         layer: "server/src/modules",
         except: &[],
-        never: &["crate::plugins", "crate::c2s", "sqlx", "tokio::net"],
+        never: &["crate::plugins", "crate::c2s", "crate::s2s", "crate::streams", "sqlx", "tokio::net"],
         why: "a module never sees a plugin or a socket",
     },
     Rule {
@@ -69,8 +69,14 @@ const RULES: &[Rule] = &[
     Rule {
         layer: "server/src/router",
         except: &[],
-        never: &["crate::modules", "crate::plugins", "crate::c2s", "sqlx"],
+        never: &["crate::modules", "crate::plugins", "crate::c2s", "crate::s2s", "crate::streams", "sqlx"],
         why: "the router calls hooks and knows no module",
+    },
+    Rule {
+        layer: "server/src/s2s",
+        except: &[],
+        never: &["crate::modules", "crate::plugins", "crate::c2s", "crate::node"],
+        why: "a server stream knows the router, and no module",
     },
     Rule {
         layer: "server/src/ctl",

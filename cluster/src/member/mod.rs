@@ -316,6 +316,16 @@ impl Cluster for Member {
         }))
     }
 
+    fn claim<'a>(
+        &'a self,
+        jid: &'a Jid,
+        session: SessionId,
+        presence: Presence,
+    ) -> Fut<'a, Result<bool, ClusterError>> {
+        let command = Command::Reopen { jid: jid.clone(), session, presence };
+        Box::pin(self.ask(command, Reply::claimed))
+    }
+
     fn take_over<'a>(
         &'a self,
         jid: &'a Jid,
@@ -390,7 +400,9 @@ impl Cluster for Member {
     }
 
     fn sessions_on(&self, node: NodeId) -> Vec<crate::Entry> {
-        self.inner.table.sessions_of(node)
+        let mut entries = self.inner.table.sessions_of(node);
+        entries.retain(|entry| !crate::is_claim(&entry.jid));
+        entries
     }
 
     fn send(&self, node: NodeId, message: EncodedMessage) -> Result<(), EncodedMessage> {

@@ -23,6 +23,7 @@ use xmpp_core::{BareJid, Jid};
 
 use crate::{
     AccountSessions, Batch, Command, Entry, NodeId, Opened, Presence, Reply, SessionId, Since, WillingChange,
+    is_claim,
 };
 pub use nodes::NodeRecord;
 use nodes::Nodes;
@@ -195,12 +196,12 @@ impl SessionTable {
             Some(at) if entries[at].session == session => return Reply::Opened(Opened { replaced }),
             Some(at) => {
                 let old = entries.remove(at).session;
-                self.uncount(order, old, hash);
+                self.uncount(order, old, hash, is_claim(&jid));
                 replaced = Some(old);
             }
             None => {}
         }
-        self.count(order, session, hash);
+        self.count(order, session, hash, is_claim(&jid));
         entries.push(Entry {
             jid: jid.clone(),
             session,
@@ -222,7 +223,7 @@ impl SessionTable {
                 Some(entry) if entry.session == session => {}
                 Some(_) => return Reply::Taken,
                 None => {
-                    self.count(order, session, hash);
+                    self.count(order, session, hash, is_claim(&jid));
                     entries.push(Entry {
                         jid: jid.clone(),
                         session,
@@ -252,8 +253,8 @@ impl SessionTable {
             there if there != from => return Reply::Unknown,
             _ => entry.session = session,
         }
-        self.uncount(order, from, hash);
-        self.count(order, session, hash);
+        self.uncount(order, from, hash, is_claim(jid));
+        self.count(order, session, hash, is_claim(jid));
         self.put(&mut shard, hash, jid.bare_str(), entries);
         Reply::Moved
     }
@@ -286,7 +287,7 @@ impl SessionTable {
         let Some(at) = entries.iter().position(|e| e.session == session) else { return Reply::Unknown };
         let was_first = first_willing(&entries) == Some(session);
         entries.remove(at);
-        self.uncount(order, session, hash);
+        self.uncount(order, session, hash, is_claim(jid));
         let next_willing = first_willing(&entries).filter(|_| was_first);
         if let Some(next) = next_willing
             && self.shards[shard_of(hash)].check_watch(hash)
@@ -297,13 +298,13 @@ impl SessionTable {
         Reply::Closed { next_willing }
     }
 
-    fn count(&self, order: &mut Order, session: SessionId, hash: u64) {
-        order.nodes.add(session.node, hash);
+    fn count(&self, order: &mut Order, session: SessionId, hash: u64, is_claim: bool) {
+        order.nodes.add(session.node, hash, is_claim);
         self.sessions.fetch_add(1, Ordering::Relaxed);
     }
 
-    fn uncount(&self, order: &mut Order, session: SessionId, hash: u64) {
-        order.nodes.remove(session.node, hash);
+    fn uncount(&self, order: &mut Order, session: SessionId, hash: u64, is_claim: bool) {
+        order.nodes.remove(session.node, hash, is_claim);
         self.sessions.fetch_sub(1, Ordering::Relaxed);
     }
 

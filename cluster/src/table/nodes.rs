@@ -33,6 +33,8 @@ struct Node {
     seen: NodeRecord,
     /// Half the hash of the account of each of its sessions, which is all of it: 6 to 11 bytes a session.
     accounts: HashTable<u32>,
+    /// So many of them are claims, and no client's.
+    claims: usize,
 }
 
 impl Nodes {
@@ -60,21 +62,23 @@ impl Nodes {
     }
 
     pub fn learn(&mut self, node: NodeId, seen: NodeRecord) {
-        self.known.insert(node, Node { seen, accounts: HashTable::new() });
+        self.known.insert(node, Node { seen, accounts: HashTable::new(), claims: 0 });
     }
 
-    pub fn add(&mut self, node: NodeId, hash: u64) {
+    pub fn add(&mut self, node: NodeId, hash: u64, is_claim: bool) {
         if let Some(node) = self.known.get_mut(&node) {
+            node.claims += usize::from(is_claim);
             node.accounts.insert_unique(hash, hash as u32, |hash| widened(*hash));
         }
     }
 
     /// One of them, if several sessions of the account are on the node.
-    pub fn remove(&mut self, node: NodeId, hash: u64) {
+    pub fn remove(&mut self, node: NodeId, hash: u64, is_claim: bool) {
         if let Some(node) = self.known.get_mut(&node)
             && let Ok(found) = node.accounts.find_entry(hash, |have| *have == hash as u32)
         {
             found.remove();
+            node.claims -= usize::from(is_claim);
         }
     }
 }
@@ -101,7 +105,7 @@ impl SessionTable {
     }
 
     pub fn count_of(&self, node: NodeId) -> usize {
-        self.order.lock().nodes.known.get(&node).map_or(0, |n| n.accounts.len())
+        self.order.lock().nodes.known.get(&node).map_or(0, |n| n.accounts.len() - n.claims)
     }
 
     /// Every session of a node.
@@ -168,6 +172,7 @@ impl SessionTable {
     /// Takes a node's sessions out, account by account, and says who went.
     fn take_sessions(&self, order: &mut Order, node: NodeId) -> Vec<LostSession> {
         let Some(known) = order.nodes.known.get_mut(&node) else { return Vec::new() };
+        known.claims = 0;
         let mut hashes: Vec<u64> = std::mem::take(&mut known.accounts).into_iter().map(widened).collect();
         // An account with several sessions here is met once.
         hashes.sort_unstable();

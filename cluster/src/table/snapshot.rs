@@ -82,7 +82,7 @@ impl SessionTable {
             for _ in 0..reader.count()? {
                 let entries = read_account(&mut reader)?;
                 let hash = self.hash(entries.first().ok_or(Malformed)?.jid.bare_str());
-                entries.iter().for_each(|e| nodes.add(e.session.node, hash));
+                entries.iter().for_each(|e| nodes.add(e.session.node, hash, crate::is_claim(&e.jid)));
                 sessions += entries.len();
                 shards[shard_of(hash)].insert_unique(hash, entries.into(), |s| self.hash(account_of(s)));
             }

@@ -78,3 +78,36 @@ fn of_five() {
 fn of_nine() {
     contended(9, 1);
 }
+
+#[test]
+fn a_claim_has_one_holder_and_the_next_one_has_a_later_epoch() {
+    use cluster::{Cluster, NodeId, Presence};
+
+    for_seeds(2, 3, |mut sim| async move {
+        let address = jid("task@meerkat.invalid/0");
+        let (first, second) = (sim.member(3), sim.member(2));
+        let claim = async |member: &cluster::Member, address| {
+            let session = member.next_session();
+            loop {
+                if let Ok(is_held) = member.claim(address, session, Presence::Willing).await {
+                    return is_held;
+                }
+            }
+        };
+        assert!(claim(&first, &address).await);
+        assert!(!claim(&second, &address).await);
+        let epoch = second.find(&address.bare())[0].willing_since;
+        assert_eq!(second.table().count_of(NodeId(3)), 0, "a claim is no client's session");
+
+        let candidate = cluster::CANDIDATES.with_resource("2").unwrap();
+        assert!(claim(&second, &candidate).await);
+        assert!((0..20).all(|n| second.owner_node(&jid(&format!("{n}.example")).bare()) == NodeId(2)));
+
+        sim.kill(3).await;
+        sim.within(Duration::from_secs(30), "a free address", |_| second.find(&address.bare()).is_empty())
+            .await;
+        assert!(claim(&second, &address).await);
+        assert!(second.find(&address.bare())[0].willing_since > epoch);
+        sim
+    });
+}

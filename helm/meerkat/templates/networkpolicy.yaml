@@ -10,8 +10,8 @@ spec:
     matchLabels: {{- include "meerkat.selector" (list . "server") | nindent 6 }}
   policyTypes: [Ingress]
   ingress:
-    # Clients come from anywhere.
-    - ports: [{ port: c2s }, { port: c2s-tls }, { port: http }, { port: https }]
+    # Clients and other servers come from anywhere.
+    - ports: [{ port: c2s }, { port: c2s-tls }, { port: s2s }, { port: s2s-tls }, { port: http }, { port: https }]
     - ports: [{ port: metrics }]
       from: [{ namespaceSelector: {} }]
     - ports: [{ port: cluster }]

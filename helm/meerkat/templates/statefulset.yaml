@@ -59,6 +59,8 @@ spec:
           ports:
             - { name: c2s, containerPort: 5222 }
             - { name: c2s-tls, containerPort: 5223 }
+            - { name: s2s, containerPort: 5269 }
+            - { name: s2s-tls, containerPort: 5270 }
             - { name: http, containerPort: 5280 }
             - { name: https, containerPort: 5443 }
             - { name: cluster, containerPort: 4369 }

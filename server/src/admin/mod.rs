@@ -9,6 +9,7 @@ pub mod account;
 pub mod cluster;
 pub mod cold;
 mod connection;
+pub mod domain;
 pub mod events;
 pub mod export;
 pub mod mam;
@@ -17,6 +18,7 @@ pub mod protocol;
 mod refusals;
 mod reload;
 pub mod roster;
+pub mod s2s;
 pub mod server;
 pub mod session;
 pub mod socket;
@@ -69,6 +71,12 @@ pub enum Command {
     /// Uploaded files: test, list, remove, usage
     #[command(subcommand)]
     Upload(upload::UploadCommand),
+    /// Other servers and components: list, status, close
+    #[command(subcommand, name = "s2s")]
+    S2s(s2s::S2sCommand),
+    /// Served domains: add, remove, enable, disable, details, list
+    #[command(subcommand)]
+    Domain(domain::DomainCommand),
     /// The event stream: status
     #[command(subcommand)]
     Events(events::EventsCommand),
@@ -141,6 +149,8 @@ impl Command {
             Command::Server(command) => command.run(admin).await,
             Command::Stanza(command) => command.run(admin).await,
             Command::Upload(command) => command.run(admin, output).await,
+            Command::S2s(command) => command.run(admin, output).await,
+            Command::Domain(command) => command.run(admin, output).await,
             Command::Events(command) => command.run(admin).await,
             Command::Cluster(command) => command.run(admin, output).await,
             Command::Mnesia(command) => command.run(admin).await,

@@ -51,6 +51,7 @@ impl From<StanzaError> for Refusal {
 pub(super) fn account(text: &str) -> Result<BareJid, Refusal> {
     let jid = address(text)?;
     match (jid.local(), jid.resource()) {
+        _ if cluster::is_claim(&jid) => Err(bad(text, "is an address of the server's own")),
         (Some(_), None) => Ok(jid.bare()),
         (None, _) => Err(bad(text, "is not the address of an account: it has no local part")),
         (_, Some(_)) => Err(bad(text, "is the address of a session; an account's has no resource")),

@@ -60,6 +60,10 @@ pub struct Status {
     pub clients: Vec<Listener>,
     #[serde(default)]
     pub http: Vec<Listener>,
+    #[serde(default)]
+    pub servers: Vec<Listener>,
+    #[serde(default)]
+    pub components: Vec<String>,
     pub metrics: Vec<String>,
     pub sessions: usize,
     /// Whether all of `conditions` are good.
@@ -122,7 +126,17 @@ impl ServerCommand {
             ServerCommand::Doctor {} => {
                 let (config, data) = (admin.config_option.as_deref(), admin.data_option.as_deref());
                 let (running, folder) = (admin.node.config(), &admin.node.data_dir);
-                done(doctor::of_server(&running, folder, &admin.listening, config, data).await)
+                done(
+                    doctor::of_server(
+                        &running,
+                        &admin.node.configured(),
+                        folder,
+                        &admin.listening,
+                        config,
+                        data,
+                    )
+                    .await,
+                )
             }
             ServerCommand::FinishUpgrade {} => {
                 let schema = admin.node.router.store.finish_schema(Finish::Now).await;
@@ -163,6 +177,13 @@ fn status(admin: &Admin) -> Status {
         http: http
             .map(|(address, tls)| Listener { address: address.to_string(), tls: tls.to_string() })
             .collect(),
+        servers: admin
+            .listening
+            .s2s
+            .iter()
+            .map(|(address, tls)| Listener { address: address.to_string(), tls: tls.to_string() })
+            .collect(),
+        components: admin.listening.component.iter().map(|address| address.to_string()).collect(),
         metrics: admin.listening.metrics.iter().map(|address| address.to_string()).collect(),
         sessions: node.router.sessions.len(),
         ready: node.health.is_ready(),

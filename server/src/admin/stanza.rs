@@ -135,7 +135,9 @@ async fn check_sender(admin: &Admin, from: Option<&Jid>) -> Result<(), Refusal> 
 
 /// The router would refuse it to its sender; here that is the operator.
 async fn check_recipient(admin: &Admin, stanza: &Stanza) -> Result<(), Refusal> {
+    let (router, from) = (&admin.node.router, stanza.from.as_ref().map_or("", Jid::domain));
     match &stanza.to {
+        Some(to) if !router.is_served(to.domain()) && router.find_route(from, to.domain()).is_ok() => Ok(()),
         Some(to) => check_account(admin, to).await,
         None => Err(Refusal::new(Code::BadStanza, "the stanza says to whom it is sent, by `to`")),
     }

@@ -17,6 +17,11 @@ pub fn welcome(node: &Node, listening: &Listening, socket: &Path) -> String {
     for (address, mode) in &listening.c2s {
         let _ = writeln!(text, "  clients   {} ({})", place(address), how(*mode));
     }
+    // No other server can find `localhost`.
+    if !listening.s2s.is_empty() && hosts != ["localhost"] {
+        let places: Vec<String> = listening.s2s.iter().map(|(address, _)| place(address)).collect();
+        let _ = writeln!(text, "  servers   {}", places.join(", "));
+    }
     if !listening.http.is_empty() {
         let urls: Vec<String> = listening.http.iter().map(|(address, tls)| url(address, *tls)).collect();
         let _ = writeln!(text, "  HTTP      {}", urls.join(", "));

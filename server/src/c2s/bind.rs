@@ -114,7 +114,11 @@ async fn end_alone(router: &Arc<Router>, session: &Arc<Session>, end: End) {
 /// the table by then; this one is in the table by now.
 async fn still_welcome(router: &Router, account: &AccountInfo) -> Result<(), StanzaError> {
     match router.accounts.find(&account.jid).get().await {
-        Ok(Some(now)) if now.number == account.number && !now.banned => Ok(()),
+        Ok(Some(now))
+            if now.number == account.number && !now.banned && router.is_served(now.jid.domain()) =>
+        {
+            Ok(())
+        }
         Ok(_) => Err(StanzaError::new(Condition::NotAllowed)),
         Err(_) => Err(wait()),
     }

@@ -8,10 +8,10 @@ use std::time::Duration;
 use tokio::time::Instant;
 use xmpp_core::{Element, Jid, Kind, Stanza, StreamCondition, StreamError, Type, ns};
 
-use super::buffers;
 use super::resume::tell_end;
 use super::task::{Asked, Task};
 use crate::session::{Delivery, End, Full};
+use crate::streams::buffers;
 use crate::telemetry::bound::Bound;
 use crate::telemetry::labels::SessionState;
 
@@ -161,6 +161,7 @@ fn stream_error(end: End, reason: Option<String>) -> Option<StreamError> {
         End::Slow(_) => {
             Some(StreamError::new(StreamCondition::ResourceConstraint).with_text("too slow to keep up"))
         }
+        End::HostGone => Some(StreamError::new(StreamCondition::HostGone)),
         End::Shutdown => Some(StreamError::new(StreamCondition::SystemShutdown)),
     }
 }

@@ -56,6 +56,11 @@ impl Task {
                 self.set_hibernating(true);
                 self.hibernates_until = Some(Instant::now() + resume);
                 self.hibernated = Some((self.router.now(), u64::MAX));
+                self.router
+                    .modules()
+                    .session
+                    .iter()
+                    .for_each(|(_, hook)| hook.on_hibernate(&self.session, &self.router));
             }
             None => drop(self.session.end(End::Lost)),
         }
@@ -93,6 +98,11 @@ impl Task {
         if !self.resumed_at(h) {
             return;
         }
+        self.router
+            .modules()
+            .session
+            .iter()
+            .for_each(|(_, hook)| hook.on_resume(&self.session, &self.router));
         sm::write_resumed(&previd, self.session.inbound.handled(), &mut self.due);
         let Some(unacknowledged) = &self.unacknowledged else { return };
         let mut again = Vec::new();

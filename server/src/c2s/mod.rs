@@ -1,4 +1,4 @@
-//! Client connections: listeners, TLS, negotiation, and the two tasks of a bound session.
+//! Client connections: TLS, negotiation, and the two tasks of a bound session.
 //!
 //! ```text
 //! listener -> negotiation -> bind ---> reader -> router
@@ -7,14 +7,7 @@
 //!                               mailbox -> task -> socket
 //! ```
 
-pub mod admission;
-pub mod listener;
-pub mod memory_socket;
-pub mod proxy_protocol;
-pub mod socket;
-
 mod bind;
-mod buffers;
 mod finish;
 mod hibernation;
 mod negotiation;
@@ -30,7 +23,6 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 
 use arc_swap::ArcSwap;
-use tokio::net::TcpStream;
 use tokio::sync::watch;
 use tokio::time::Instant;
 
@@ -39,13 +31,14 @@ use crate::directory::Directory;
 use crate::passwords::Passwords;
 use crate::router::Router;
 use crate::storage::Fut;
+use crate::streams::admission::Admission;
+use crate::streams::listener::Arrival;
+use crate::streams::memory_socket;
+use crate::streams::socket::Socket;
 use crate::telemetry::bound::Bound;
 use crate::tls::{AcceptError, Tls};
-use admission::Admission;
-use listener::Accepting;
 use negotiation::Negotiator;
 use settings::Settings;
-use socket::Socket;
 
 /// What every client connection needs.
 pub struct C2s {
@@ -96,25 +89,13 @@ impl C2s {
     }
 
     /// Serves an accepted connection until it is bound or gone.
-    async fn serve(self: Arc<Self>, stream: TcpStream, peer: SocketAddr, listener: Arc<Accepting>) {
+    pub async fn serve(self: Arc<Self>, arrival: Arrival, mode: TlsMode) {
         self.router.metrics.connections_accepted.add(1);
         let settings = self.settings.load_full();
         let until = settings.unauthenticated_until();
-        // Counted before the PROXY header is waited for, and by its address once that is known.
-        let place = match self.admission.enter().and_then(|permit| permit.at(&listener.port)) {
-            Ok(place) => place,
-            Err(bound) => return self.refuse(peer, bound),
+        let Some((stream, peer, permit)) = arrival.admit(&self.admission, &self.router.metrics).await else {
+            return;
         };
-        let proxies = &listener.settings.proxy_protocol_from;
-        let (stream, peer) = match proxy_protocol::receive(stream, peer, proxies).await {
-            Ok(received) => received,
-            Err(error) => return tracing::debug!(%peer, %error, "no PROXY header where one was due"),
-        };
-        let permit = match self.admission.count_address(place, peer.ip()) {
-            Ok(permit) => permit,
-            Err(bound) => return self.refuse(peer, bound),
-        };
-        let mode = listener.settings.tls;
         let (socket, tls) = match mode {
             TlsMode::Direct => match self.tls.accept(stream, None, true, until - Instant::now()).await {
                 Ok(accepted) => (Socket::tls(accepted.socket, accepted.connection), Some(accepted.info)),

@@ -13,16 +13,18 @@ use xmpp_core::stream::{Action, Established, Lookup, Negotiation, Verdict};
 use xmpp_core::xml::{Frame, Scanner};
 use xmpp_core::{BareJid, Condition, Jid, StreamCondition, StreamError, Type};
 
-use super::admission::Permit;
 use super::bind::{Bound, bind};
-use super::reader::{Bucket, Reader};
+use super::reader::Reader;
 use super::settings::Settings;
-use super::socket::Socket;
 use super::task::{Connection, Task};
-use super::{C2s, buffers, random_bytes, resume};
+use super::{C2s, random_bytes, resume};
 use crate::config::TlsMode;
 use crate::passwords::Busy;
 use crate::session::{ClientConnection, Session};
+use crate::streams::admission::Permit;
+use crate::streams::bucket::Bucket;
+use crate::streams::buffers;
+use crate::streams::socket::Socket;
 use crate::telemetry::bound::Bound as Limit;
 use crate::telemetry::labels::Login;
 

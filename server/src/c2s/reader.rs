@@ -3,19 +3,18 @@
 
 use std::io::ErrorKind;
 use std::sync::Arc;
-use std::time::Duration;
 
 use tokio::sync::Notify;
-use tokio::time::Instant;
 use xmpp_core::xml::{Fault, Frame, Malformed, Scanner};
 use xmpp_core::{Condition, Element, Stanza, StanzaError, StreamCondition, StreamError, ns, sm};
 
-use super::admission::Permit;
-use super::buffers;
-use super::socket::Socket;
 use crate::router::{Handled, Router};
 use crate::session::control::Enable;
 use crate::session::{Delivery, End, Session};
+use crate::streams::admission::Permit;
+use crate::streams::bucket::Bucket;
+use crate::streams::buffers;
+use crate::streams::socket::Socket;
 use crate::telemetry::bound::Bound;
 
 /// So many `<r/>` are answered one by one, while the task has not come to it; more are answered together.
@@ -112,7 +111,10 @@ impl Reader {
             };
             self.session.heard(self.router.now());
             self.router.metrics.bytes_in(read);
-            self.bucket.take(read, &self.router).await;
+            if let Some(until) = self.bucket.take(read) {
+                self.router.metrics.slowed_down();
+                tokio::time::sleep_until(until).await;
+            }
         }
     }
 
@@ -269,37 +271,5 @@ impl Reader {
         self.say_bytes(error.to_xml());
         self.session.end(End::Failed);
         Stop::Ended
-    }
-}
-
-/// Bytes that may come now; what exceeds them is waited for, which the client feels as a slow server
-/// and not as a lost connection.
-pub struct Bucket {
-    rate: Option<(u64, u64)>,
-    level: u64,
-    at: Instant,
-}
-
-impl Bucket {
-    pub fn new(rate: Option<(u64, u64)>) -> Bucket {
-        Bucket { rate, level: rate.map_or(0, |(_, burst)| burst), at: Instant::now() }
-    }
-
-    async fn take(&mut self, bytes: usize, router: &Router) {
-        let Some((per_second, burst)) = self.rate else { return };
-        let passed = self.at.elapsed();
-        self.at = Instant::now();
-        let gained = (passed.as_micros() as u64).saturating_mul(per_second) / 1_000_000;
-        self.level = (self.level + gained).min(burst);
-        match self.level.checked_sub(bytes as u64) {
-            Some(level) => self.level = level,
-            None => {
-                router.metrics.slowed_down();
-                let missing = bytes as u64 - self.level;
-                self.level = 0;
-                tokio::time::sleep(Duration::from_micros(missing * 1_000_000 / per_second.max(1))).await;
-                self.at = Instant::now();
-            }
-        }
     }
 }

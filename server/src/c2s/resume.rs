@@ -12,11 +12,11 @@ use xmpp_core::sm::{self, Enabled, Resume, SmId};
 use xmpp_core::{BareJid, Condition, StreamCondition, StreamError};
 
 use super::settings::Settings;
-use super::socket::Socket;
 use super::{C2s, transfer_in};
 use crate::router::Router;
 use crate::session::control::Attach;
 use crate::session::{ClientConnection, Session};
+use crate::streams::socket::Socket;
 
 /// A hand-over takes no longer, or it fails and the client binds.
 pub const HAND_OVER: Duration = Duration::from_secs(5);

@@ -12,15 +12,15 @@ use xmpp_core::Kind;
 use xmpp_core::sm::{self, Outgoing};
 
 use super::C2s;
-use super::buffers;
 use super::resume::refuse;
 use super::send_queue::{SendQueue, is_unimportant};
-use super::socket::Socket;
 use super::transfer_out::TransferOut;
 use crate::router::Router;
 use crate::session::control::Signals;
 use crate::session::{Delivery, Session};
 use crate::storage::Millis;
+use crate::streams::buffers;
+use crate::streams::socket::Socket;
 use crate::telemetry::bound::Bound;
 use crate::telemetry::labels::SessionState;
 

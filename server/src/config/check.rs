@@ -17,6 +17,7 @@ use super::{ColdStore, Config};
 pub(super) fn check(config: &Config, tree: &Node) -> Vec<Problem> {
     let mut check = Check { tree, problems: Vec::new() };
     check.hosts(config);
+    check.remotes(config);
     check.ports(config);
     check.auth(config);
     check.limits(config);
@@ -63,6 +64,35 @@ impl Check<'_> {
         }
     }
 
+    fn remotes(&mut self, config: &Config) {
+        let patterns: Vec<String> =
+            config.s2s.remote.iter().map(|remote| remote.domain.to_string()).collect();
+        self.unique(
+            patterns.iter().enumerate().map(|(at, name)| (format!("s2s.remote[{at}].domain"), name.as_str())),
+        );
+        let components = || config.component.iter().enumerate();
+        self.unique(
+            components().map(|(at, component)| (format!("component[{at}].name"), component.name.as_str())),
+        );
+        for (at, component) in components() {
+            if let Some(host) = config.general.hosts.iter().position(|host| *host == component.name) {
+                let fault = Fault::Twice {
+                    what: component.name.to_string(),
+                    first: format!("general.hosts[{host}]"),
+                };
+                self.fault(format!("component[{at}].name"), fault);
+            }
+            if component.secret.reveal().is_empty() {
+                self.fault(format!("component[{at}].secret"), Fault::Empty);
+            }
+            let has_rights = !component.delegate.is_empty() || component.privileges != Default::default();
+            if has_rights && config.hosts_of(component).is_empty() {
+                let by = "a component with rights that is not right below one of general.hosts";
+                self.fault(format!("component[{at}].hosts"), Fault::Needed { by });
+            }
+        }
+    }
+
     fn tracing(&mut self, config: &Config) {
         if config.tracing.endpoint.is_some() && config.tracing.url().is_none() {
             let wanted = "an http or https URL without user or query, as \"http://127.0.0.1:4318\"";
@@ -102,8 +132,17 @@ impl Check<'_> {
         let c2s = config.listen.c2s.iter().map(|listener| (listener.ip, listener.port)).enumerate();
         let metrics = config.listen.metrics.iter().map(|listener| (listener.ip, listener.port)).enumerate();
         let http = config.listen.http.iter().map(|listener| (listener.ip, listener.port)).enumerate();
+        // Default ports for servers and components give way to whatever else has them.
+        let (listen, default) = (&config.listen, super::Listen::default());
+        let s2s = listen.s2s.iter().filter(|_| listen.s2s != default.s2s).enumerate();
+        let components =
+            listen.component.iter().filter(|_| listen.component != default.component).enumerate();
         let all = c2s
             .map(|(index, socket)| (format!("listen.c2s[{index}].port"), socket))
+            .chain(s2s.map(|(index, at)| (format!("listen.s2s[{index}].port"), (at.ip, at.port))))
+            .chain(
+                components.map(|(index, at)| (format!("listen.component[{index}].port"), (at.ip, at.port))),
+            )
             .chain(http.map(|(index, socket)| (format!("listen.http[{index}].port"), socket)))
             .chain(metrics.map(|(index, socket)| (format!("listen.metrics[{index}].port"), socket)))
             .chain(config.cluster.is_several().then(|| {

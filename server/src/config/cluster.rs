@@ -126,6 +126,10 @@ impl HostPort {
         &self.host
     }
 
+    pub fn port(&self) -> Option<u16> {
+        self.port
+    }
+
     /// With the port that it is given where it has none, as sockets want it.
     pub fn with_port(&self, port: u16) -> String {
         address(&self.host, self.port.unwrap_or(port))

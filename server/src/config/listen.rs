@@ -4,13 +4,17 @@ use std::net::IpAddr;
 
 use super::values::ALL_ADDRESSES;
 use super::words::words;
-use super::{Limit, Network, Tables};
+use super::{Limit, Network, S2sTls, Tables};
 
 settings! {
     /// Where the server listens. A list that is given replaces the default list.
     pub struct Listen {
         /// Ports for clients.
         restart c2s: Tables<C2sListener> = Tables(vec![C2sListener::default(), C2sListener::direct_tls()]);
+        /// Ports for other servers; an empty list switches federation off. A default port that is taken is done without.
+        restart s2s: Tables<S2sListener> = Tables(vec![S2sListener::default(), S2sListener::direct_tls()]);
+        /// Ports for components. A default port that is taken is done without.
+        restart component: Tables<ComponentListener> = Tables(vec![ComponentListener::default()]);
         /// Ports for HTTP: uploads (XEP-0363) and host-meta (XEP-0156). An empty list switches them off.
         restart http: Tables<HttpListener> = Tables(vec![HttpListener::default(), HttpListener::direct_tls()]);
         /// Ports for /metrics, /healthz and /readyz; an empty list switches them off.
@@ -54,6 +58,42 @@ words! {
         Direct = "direct",
         /// Never.
         None = "none",
+    }
+}
+
+settings! {
+    /// A port for other servers.
+    pub struct S2sListener {
+        /// The address to listen on; "::" is all addresses, IPv6 and IPv4.
+        restart ip: IpAddr = ALL_ADDRESSES;
+        /// The port; 0 takes any that is free.
+        restart port: u16 = 5269;
+        /// "starttls" (TLS is required) or "direct" (TLS from the first byte).
+        restart tls: S2sTls = S2sTls::Starttls;
+        /// As `listen.c2s.proxy_protocol_from`.
+        restart proxy_protocol_from: Vec<Network> = vec![];
+        /// Connections of this port at the same time; or "none". `limits.connections_per_address` holds here too.
+        restart max_connections: Limit = Limit::AtMost(16_384);
+        /// Connections that the operating system holds until they are accepted.
+        restart backlog: u32 = 1024, in 1..=65_535;
+    }
+}
+
+impl S2sListener {
+    fn direct_tls() -> Self {
+        S2sListener { port: 5270, tls: S2sTls::Direct, ..Self::default() }
+    }
+}
+
+settings! {
+    /// A port for components. Their protocol has no TLS: keep it within a network that is trusted.
+    pub struct ComponentListener {
+        /// The address to listen on.
+        restart ip: IpAddr = IpAddr::from([127, 0, 0, 1]);
+        /// The port; 0 takes any that is free.
+        restart port: u16 = 5347;
+        /// Connections of this port at the same time; or "none".
+        restart max_connections: Limit = Limit::AtMost(1_024);
     }
 }
 

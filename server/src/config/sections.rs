@@ -5,7 +5,8 @@ use std::path::PathBuf;
 
 use super::words::words;
 use super::{
-    Cluster, Domain, Limit, Limits, Listen, LogFilter, Modules, OutboxSettings, Storage, Tables, Tracing,
+    Cluster, Component, Domain, Limit, Limits, Listen, LogFilter, Modules, OutboxSettings, S2s, Secret,
+    Storage, Tables, Tracing,
 };
 
 settings! {
@@ -23,6 +24,8 @@ settings! {
         section limits: Limits = Limits::default();
         /// What clients' streams and sessions do.
         section c2s: C2s = C2s::default();
+        /// Streams to and from other servers (docs/federation.md).
+        section s2s: S2s = S2s::default();
         /// What becomes of messages.
         section messages: Messages = Messages::default();
         /// Where everything durable is kept.
@@ -39,6 +42,8 @@ settings! {
         section modules: Modules = Modules::default();
         /// Settings of one served domain that differ from the general ones.
         section domain: Tables<DomainSettings> = Tables::default();
+        /// Programs that serve a domain of their own through this server (docs/components.md).
+        section component: Tables<Component> = Tables::default();
     }
 }
 
@@ -79,7 +84,7 @@ impl Config {
 settings! {
     /// What concerns the whole server.
     pub struct General {
-        /// The served domains; the first is the default.
+        /// The served domains; the first is the default. `meerkatctl domain add` adds others while the server runs.
         restart hosts: Vec<Domain> = vec![Domain::localhost()];
         /// The folder of the database, the first certificate and the control socket. Absent: /var/lib/meerkat
         /// where it can be written, else ./meerkat-data. `--data` and MEERKAT_DATA go before it.
@@ -87,7 +92,7 @@ settings! {
         /// "production", or "development", where passwords that everybody knows are taken for services of other
         /// machines too. (Those of this machine may have them anyway.)
         restart environment: Environment = Environment::Production;
-        /// The name servers that `meerkatctl doctor` asks, as "192.0.2.53:53". Empty: those of this machine.
+        /// The name servers that are asked for other servers and by `meerkatctl doctor`, as "192.0.2.53:53". Empty: those of this machine.
         now name_servers: Vec<SocketAddr> = vec![];
         /// The least important log lines that are written: "none", "error", "warn", "info", "debug" or
         /// "trace".
@@ -139,6 +144,8 @@ settings! {
         restart session_tickets: bool = true;
         /// How often certificate files are looked at for a change.
         now watch_seconds: u32 = 10, in 1..=86_400;
+        /// The secret that encrypts, in the database, the private keys of `meerkatctl domain add`; the same on all nodes.
+        now seal_key: Option<Secret> = None, like "\"a long random text\"";
         /// Certificates, chosen by SNI and by the stream's `to`; of several for one host (RSA and ECDSA,
         /// say) a client gets the first that it can use. Without one the server signs one itself on its
         /// first start. A changed file is taken up without a restart, a pair that does not fit is refused.

@@ -59,6 +59,15 @@ impl Domain {
         Domain("localhost".into())
     }
 
+    /// Is the other one a subdomain of this one, at any depth?
+    pub fn is_above(&self, other: &str) -> bool {
+        other.strip_suffix(self.as_str()).is_some_and(|labels| labels.ends_with('.'))
+    }
+
+    pub fn jid(&self) -> xmpp_core::Jid {
+        xmpp_core::Jid::new(None, &self.0, None).expect("a prepared domain is an address")
+    }
+
     pub fn as_str(&self) -> &str {
         &self.0
     }
@@ -82,7 +91,8 @@ impl FromStr for Domain {
     type Err = ();
 
     fn from_str(text: &str) -> Result<Self, ()> {
-        xmpp_core::jid::prepare_domain(text).map(Domain).map_err(|_| ())
+        let prepared = xmpp_core::jid::prepare_domain(text).ok();
+        prepared.filter(|name| name != cluster::RESERVED_DOMAIN).map(Domain).ok_or(())
     }
 }
 

@@ -1,5 +1,7 @@
 //! Answers for a person: a line for each thing, its name first.
 
+mod federation;
+
 use std::io::{self, Write};
 use std::net::SocketAddr;
 
@@ -10,9 +12,11 @@ use crate::admin::Command;
 use crate::admin::account::AccountCommand;
 use crate::admin::cluster::{ClusterCommand, MnesiaCommand};
 use crate::admin::cold::{ColdCommand, LookedAt};
+use crate::admin::domain::DomainCommand;
 use crate::admin::events::{EventsCommand, EventsStatus};
 use crate::admin::mam::{Counted, Looked, MamCommand};
 use crate::admin::roster::{Ask, Contact, RosterCommand, Who};
+use crate::admin::s2s::S2sCommand;
 use crate::admin::server::{Changed, Reloaded, ServerCommand, Status, parse_level};
 use crate::admin::session::{Listed, SessionCommand};
 use crate::admin::upload::{UploadCommand, Uploaded, Usage};
@@ -31,6 +35,9 @@ pub fn item(out: &mut impl Write, command: &Command, item: &Value) -> io::Result
         Command::Cluster(ClusterCommand::Sessions(_)) => typed(item, |session: SessionReport| {
             format!("{}  {}, {}", session.user, session.node, session.presence)
         }),
+        Command::S2s(S2sCommand::List {}) => typed(item, federation::stream),
+        Command::S2s(_) => typed(item, federation::stream_in_full),
+        Command::Domain(_) => typed(item, federation::domain),
         _ => text(item),
     };
     writeln!(out, "{line}")
@@ -50,6 +57,7 @@ pub fn done(out: &mut impl Write, command: &Command, result: &Value) -> io::Resu
         Command::Mam(MamCommand::Cold(ColdCommand::Verify {})) => write!(out, "{}", typed(result, looked_at)),
         Command::Upload(UploadCommand::Usage(_)) => writeln!(out, "{}", typed(result, usage)),
         Command::Events(EventsCommand::Status {}) => write!(out, "{}", typed(result, events)),
+        Command::Domain(DomainCommand::Details(_)) => writeln!(out, "{}", typed(result, federation::domain)),
         Command::Stanza(_) => writeln!(out, "{}", sent(result)),
         Command::Cluster(ClusterCommand::Status {}) => write!(out, "{}", typed(result, here)),
         // It has its line break.
@@ -163,10 +171,13 @@ fn status(status: Status) -> String {
     let mut lines = vec![format!("{message}, version {version}, process {pid}, up {}", duration(*uptime))];
     let mut line = |name: &str, value: &str| lines.push(format!("  {name:<10}{value}"));
     line("serves", &status.hosts.join(", "));
-    for listener in &status.clients {
-        let tls = listener.tls.parse().map(how).unwrap_or(&listener.tls);
-        line("clients", &format!("{} ({tls})", address(&listener.address, place)));
+    for (whom, listeners) in [("clients", &status.clients), ("servers", &status.servers)] {
+        for listener in listeners {
+            let tls = listener.tls.parse().map(how).unwrap_or(&listener.tls);
+            line(whom, &format!("{} ({tls})", address(&listener.address, place)));
+        }
     }
+    status.components.iter().for_each(|listener| line("component", &address(listener, place)));
     for listener in &status.http {
         let tls = listener.tls.parse().unwrap_or(HttpTls::None);
         line("HTTP", &address(&listener.address, |address| url(address, tls)));

@@ -33,6 +33,8 @@ fn the_commands_are_those_that_scripts_know() {
         mam verify, mam purge, mam count, mam cold move, mam cold verify, \
         server status, server version, server getLoglevel, server setLoglevel, server reload, server doctor, server finishUpgrade, server flush, server stop, \
         stanza sendMessage, stanza sendStanza, upload test, upload list, upload remove, upload usage, \
+        s2s list, s2s status, s2s close, \
+        domain add, domain remove, domain enable, domain disable, domain details, domain list, \
         events status, cluster list, cluster status, cluster join, cluster leave, cluster remove, cluster sessions, \
         cluster transfer-leader, cluster drain, cluster upgrade, cluster snapshot, cluster bootstrap, cluster certificate, mnesia running_db_nodes, \
         db status, db migrate, db check, db copy, db backup, db restore, doctor, \

@@ -1,18 +1,9 @@
 //! DNS: do clients and servers find each served domain (RFC 6120 section 3.2, XEP-0368)?
 
-use std::net::SocketAddr;
-use std::time::Duration;
-
-use hickory_resolver::TokioResolver;
-use hickory_resolver::config::{ConnectionConfig, NameServerConfig, ResolverConfig};
-use hickory_resolver::net::NetError;
-use hickory_resolver::net::runtime::TokioRuntimeProvider;
-use hickory_resolver::proto::rr::{RData, RecordType};
-
-use crate::config::{Config, Environment, TlsMode};
+use crate::config::{Config, Environment, S2sTls, TlsMode};
+use crate::dns::{Dns, DnsError};
 use crate::storage::{Finding, Level};
 
-const PATIENCE: Duration = Duration::from_secs(3);
 /// RFC 6120 section 3.2.2: where there is no SRV record.
 const USUAL_PORT: u16 = 5222;
 
@@ -26,12 +17,12 @@ enum Service {
 }
 
 struct Names<'a> {
-    resolver: TokioResolver,
+    resolver: Dns,
     config: &'a Config,
 }
 
 pub async fn examine(config: &Config) -> Vec<Finding> {
-    let resolver = match resolver(&config.general.name_servers) {
+    let resolver = match Dns::new(&config.general.name_servers) {
         Ok(resolver) => resolver,
         Err(error) => {
             let advice = "look at /etc/resolv.conf, or name servers by general.name_servers";
@@ -44,28 +35,6 @@ pub async fn examine(config: &Config) -> Vec<Finding> {
         findings.extend(names.domain(host.as_str()).await);
     }
     findings
-}
-
-fn resolver(name_servers: &[SocketAddr]) -> Result<TokioResolver, NetError> {
-    let mut builder = if name_servers.is_empty() {
-        TokioResolver::builder_tokio()?
-    } else {
-        let server = |address: &SocketAddr| {
-            let connections = [ConnectionConfig::udp(), ConnectionConfig::tcp()].map(|mut connection| {
-                connection.port = address.port();
-                connection
-            });
-            NameServerConfig::new(address.ip(), true, connections.to_vec())
-        };
-        let servers = name_servers.iter().map(server).collect();
-        TokioResolver::builder_with_config(
-            ResolverConfig::from_name_servers(servers),
-            TokioRuntimeProvider::default(),
-        )
-    };
-    builder.options_mut().timeout = PATIENCE;
-    builder.options_mut().attempts = 1;
-    builder.build()
 }
 
 impl Names<'_> {
@@ -94,7 +63,7 @@ impl Names<'_> {
         findings
     }
 
-    async fn examine(&self, check: &str, host: &str) -> Result<Vec<Finding>, NetError> {
+    async fn examine(&self, check: &str, host: &str) -> Result<Vec<Finding>, DnsError> {
         let starttls = self.ports(|mode| matches!(mode, TlsMode::Starttls | TlsMode::StarttlsOptional));
         let direct = self.ports(|mode| mode == TlsMode::Direct);
         let own = self.addresses(host).await?;
@@ -134,17 +103,46 @@ impl Names<'_> {
                 }
             }
         }
-        if let Service::At(targets) = self.service("_xmpp-server", host).await? {
-            findings.push(Finding::warning(
-                check,
-                format!(
-                    "other servers are sent to {}, and this server does not listen for servers",
-                    list(&targets)
-                ),
-                format!("take _xmpp-server._tcp.{host} out of the zone"),
-            ));
-        }
+        findings.extend(self.for_servers(check, host, &own).await?);
         Ok(findings)
+    }
+
+    /// A domain that other servers do not find still serves its clients, so that is a warning.
+    async fn for_servers(&self, check: &str, host: &str, own: &[String]) -> Result<Vec<Finding>, DnsError> {
+        let listeners = &self.config.listen.s2s;
+        let ports =
+            |tls| listeners.iter().filter(|port| port.tls == tls).map(|port| port.port).collect::<Vec<_>>();
+        let (mut findings, mut is_denied) = (Vec::new(), false);
+        for (tls, whom) in [
+            (S2sTls::Starttls, "other servers"),
+            (S2sTls::Direct, "other servers with TLS from the first byte"),
+        ] {
+            match self.service(tls.service(), host).await? {
+                Service::At(targets) if listeners.is_empty() => findings.push(Finding::warning(
+                    check,
+                    format!(
+                        "{whom} are sent to {}, and this server does not listen for servers",
+                        list(&targets)
+                    ),
+                    format!("take {}._tcp.{host} out of the zone", tls.service()),
+                )),
+                Service::At(targets) => {
+                    findings.extend(self.targets(check, whom, &targets, &ports(tls)).await?)
+                }
+                Service::Denied => is_denied = true,
+                Service::Unsaid => {}
+            }
+        }
+        let Some(first) = listeners.first().filter(|_| findings.is_empty()) else { return Ok(findings) };
+        let usual = S2sTls::Starttls.usual_port();
+        if !is_denied && !own.is_empty() && ports(S2sTls::Starttls).contains(&usual) {
+            let seen =
+                format!("no SRV record for other servers: they go to {}, port {usual}", own.join(", "));
+            return Ok(vec![Finding::ok(check, seen)]);
+        }
+        let record =
+            format!("{}._tcp.{host}. 3600 IN SRV 0 5 {} THIS-MACHINE.", first.tls.service(), first.port);
+        Ok(vec![Finding::warning(check, "no other server finds it", format!("add to the zone: {record}"))])
     }
 
     /// Has each target an address, and is its port one of ours?
@@ -154,7 +152,7 @@ impl Names<'_> {
         whom: &str,
         targets: &[(String, u16)],
         ports: &[u16],
-    ) -> Result<Vec<Finding>, NetError> {
+    ) -> Result<Vec<Finding>, DnsError> {
         let mut findings = Vec::new();
         for (target, port) in targets {
             let addresses = self.addresses(target).await?;
@@ -168,7 +166,7 @@ impl Names<'_> {
                 findings.push(Finding::warning(
                     check,
                     format!("{whom} are sent to {target}:{port}, and this server does not listen for them on port {port}"),
-                    "correct the record or listen.c2s; where something between passes it on, all is well",
+                    "correct the record or [listen]; where something between passes it on, all is well",
                 ));
             } else {
                 findings.push(Finding::ok(
@@ -180,44 +178,20 @@ impl Names<'_> {
         Ok(findings)
     }
 
-    async fn service(&self, service: &str, host: &str) -> Result<Service, NetError> {
-        let found = match self.resolver.srv_lookup(format!("{service}._tcp.{host}.")).await {
-            Ok(found) => found,
-            Err(error) if error.is_no_records_found() => return Ok(Service::Unsaid),
-            Err(error) => return Err(error),
-        };
-        let mut targets: Vec<(u16, String, u16)> = Vec::new();
-        for record in found.answers() {
-            if let RData::SRV(srv) = &record.data {
-                let target = srv.target.to_ascii();
-                targets.push((srv.priority, target.trim_end_matches('.').to_owned(), srv.port));
-            }
-        }
+    async fn service(&self, service: &str, host: &str) -> Result<Service, DnsError> {
+        let mut targets = self.resolver.srv(service, host).await?;
         targets.sort();
         // RFC 2782: a single record with the target ".".
-        if targets.iter().all(|(_, target, _)| target.is_empty()) {
+        if targets.iter().all(|target| target.host.is_empty()) {
             return Ok(if targets.is_empty() { Service::Unsaid } else { Service::Denied });
         }
-        Ok(Service::At(targets.into_iter().map(|(_, target, port)| (target, port)).collect()))
+        Ok(Service::At(targets.into_iter().map(|target| (target.host, target.port)).collect()))
     }
 
-    async fn addresses(&self, host: &str) -> Result<Vec<String>, NetError> {
-        let mut addresses = Vec::new();
-        for kind in [RecordType::A, RecordType::AAAA] {
-            let found = match self.resolver.lookup(format!("{host}."), kind).await {
-                Ok(found) => found,
-                Err(error) if error.is_no_records_found() => continue,
-                Err(error) => return Err(error),
-            };
-            for record in found.answers() {
-                match &record.data {
-                    RData::A(address) => addresses.push(address.to_string()),
-                    RData::AAAA(address) => addresses.push(address.to_string()),
-                    _ => {}
-                }
-            }
-        }
-        Ok(addresses)
+    async fn addresses(&self, host: &str) -> Result<Vec<String>, DnsError> {
+        let mut addresses = self.resolver.addresses(host).await?;
+        addresses.sort();
+        Ok(addresses.iter().map(ToString::to_string).collect())
     }
 
     fn ports(&self, wanted: impl Fn(TlsMode) -> bool) -> Vec<u16> {

@@ -6,9 +6,9 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, TcpListener};
 use tokio::time::Instant;
 
 use super::talk;
-use crate::config::{Config, HttpTls, TlsMode};
+use crate::config::{Config, HttpTls, Listen, TlsMode};
 use crate::node::Listening;
-use crate::storage::Finding;
+use crate::storage::{Finding, Level};
 
 pub async fn examine(config: &Config, listening: Option<&Listening>) -> Vec<Finding> {
     match listening {
@@ -31,6 +31,7 @@ async fn of_server(config: &Config, listening: &Listening) -> Vec<Finding> {
         }
         findings.push(found(what, &format!("listen.c2s[{index}]"), clients(own(*address), *tls, host)).await);
     }
+    findings.extend(super::s2s::examine(config, listening).await);
     for (index, (address, tls)) in listening.http.iter().enumerate() {
         let key = format!("listen.http[{index}]");
         findings.push(found(format!("http {address}"), &key, http(own(*address), *tls, host)).await);
@@ -126,7 +127,7 @@ async fn metrics(address: SocketAddr) -> io::Result<String> {
 }
 
 /// Where this machine reaches itself.
-fn own(address: SocketAddr) -> SocketAddr {
+pub(super) fn own(address: SocketAddr) -> SocketAddr {
     let ip = match address.ip() {
         IpAddr::V4(ip) if ip.is_unspecified() => Ipv4Addr::LOCALHOST.into(),
         // It takes IPv4 too, which a machine has that has no IPv6.
@@ -142,7 +143,19 @@ fn of_configuration(config: &Config) -> Vec<Finding> {
     let c2s = listen.c2s.iter().map(|listener| ("c2s", listener.ip, listener.port));
     let http = listen.http.iter().map(|listener| ("http", listener.ip, listener.port));
     let metrics = listen.metrics.iter().map(|listener| ("metrics", listener.ip, listener.port));
-    c2s.chain(http).chain(metrics).map(|(kind, ip, port)| free(kind, ip, port)).collect()
+    let needed = c2s.chain(http).chain(metrics).map(|(kind, ip, port)| free(kind, ip, port));
+    let default = Listen::default();
+    let s2s = listen.s2s.iter().map(|at| (free("s2s", at.ip, at.port), listen.s2s == default.s2s));
+    let components = listen
+        .component
+        .iter()
+        .map(|at| (free("component", at.ip, at.port), listen.component == default.component));
+    // The server does without a default port that is taken.
+    let lenient = |(finding, is_default): (Finding, bool)| match is_default {
+        true => Finding { level: finding.level.min(Level::Warning), ..finding },
+        false => finding,
+    };
+    needed.chain(s2s.chain(components).map(lenient)).collect()
 }
 
 fn free(kind: &str, ip: IpAddr, port: u16) -> Finding {

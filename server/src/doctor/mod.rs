@@ -9,6 +9,7 @@ mod credentials;
 mod dns;
 mod listeners;
 mod machine;
+mod s2s;
 mod settings;
 mod talk;
 mod tracing;
@@ -41,6 +42,8 @@ pub struct Report {
 /// What is examined.
 struct Subject<'a> {
     config: &'a Config,
+    /// Without the domains of the store, whose certificates need not be in files.
+    configured: &'a Config,
     data_dir: &'a Path,
     /// The ports of the server that runs.
     listening: Option<&'a Listening>,
@@ -49,13 +52,16 @@ struct Subject<'a> {
 /// Examined by the server itself.
 pub async fn of_server(
     config: &Config,
+    configured: &Config,
     data_dir: &Path,
     listening: &Listening,
     config_option: Option<&Path>,
     data_option: Option<&Path>,
 ) -> Report {
-    let mut findings = settings::of_server(config, config_option, data_option);
-    findings.extend(Box::pin(examine(&Subject { config, data_dir, listening: Some(listening) })).await);
+    let mut findings = settings::of_server(configured, config_option, data_option);
+    findings.extend(
+        Box::pin(examine(&Subject { config, configured, data_dir, listening: Some(listening) })).await,
+    );
     Report::new(findings)
 }
 
@@ -70,14 +76,14 @@ pub fn of_configuration(place: &Place) -> Result<Report, String> {
         let data_dir: PathBuf = place.data_dir(&config);
         let mut config = config;
         config.settle(data_dir.clone());
-        let subject = Subject { config: &config, data_dir: &data_dir, listening: None };
+        let subject = Subject { config: &config, configured: &config, data_dir: &data_dir, listening: None };
         findings.extend(runtime.block_on(examine(&subject)));
     }
     Ok(Report::new(findings))
 }
 
 async fn examine(subject: &Subject<'_>) -> Vec<Finding> {
-    let Subject { config, data_dir, listening } = subject;
+    let Subject { config, configured, data_dir, listening } = subject;
     let services = plugins::examine::all(config, data_dir).into_iter().map(|service| async {
         let limited = tokio::time::timeout(SERVICE_LIMIT, service).await;
         limited.unwrap_or_else(|_| {
@@ -96,7 +102,7 @@ async fn examine(subject: &Subject<'_>) -> Vec<Finding> {
     let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     let mut findings = credentials::examine(config);
     findings.extend(names);
-    findings.extend(tls::examine(&config.tls, &config.general.hosts, data_dir, now));
+    findings.extend(tls::examine(&config.tls, &configured.general.hosts, data_dir, now));
     findings.extend(ports);
     findings.extend(services.into_iter().flatten());
     findings.extend(cluster);

@@ -36,6 +36,8 @@ impl EventFormatter {
     pub fn events(&self, row: &OutboxRow, takes: impl Fn(Topic) -> bool, out: &mut Vec<Event>) -> Option<()> {
         for (item, place) in row.items()?.into_iter().zip(0..) {
             match item {
+                // A subscription that waits for another server is saved as messages are.
+                Item::Message(message) if message.stanza.starts_with(b"<presence") => {}
                 Item::Message(message) => self.message(&message, &takes, out),
                 Item::Account(event) if takes(Topic::Account) => {
                     // Which row it was, and which of the row: the same each time it is sent.

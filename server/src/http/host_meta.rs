@@ -1,10 +1,15 @@
 //! Host metadata (RFC 6415) with the other ways to connect (XEP-0156). There are none yet besides those that DNS
-//! tells of, and those are not to be listed here (section 2.2).
+//! tells of, and those are not to be listed here (section 2.2). The JSON form also names the ports of direct TLS for
+//! other servers (XEP-0487), without the object `xmpp`, which would tell everybody to do without DNS.
 
 use axum::Router;
-use axum::http::header;
+use axum::http::uri::Authority;
+use axum::http::{HeaderMap, header};
 use axum::response::IntoResponse;
 use axum::routing::get;
+use serde_json::{Value, json};
+
+use crate::config::{Config, S2sTls};
 
 /// A way to connect, as `urn:xmpp:alt-connections:websocket`, and where.
 struct Link {
@@ -12,13 +17,24 @@ struct Link {
     href: String,
 }
 
-pub fn router() -> Router {
+pub fn router(config: &Config) -> Router {
+    let ips = config.s2s.public_addresses.clone();
+    let direct = config.listen.s2s.iter().filter(|port| port.tls == S2sTls::Direct && !ips.is_empty());
+    let ports: Vec<u16> = direct.map(|listener| listener.port).collect();
+    let as_json = move |headers: HeaderMap| async move {
+        let host = headers.get(header::HOST).and_then(|host| Authority::try_from(host.as_bytes()).ok());
+        let link = |port| {
+            let (rel, sni) = ("urn:xmpp:alt-connections:s2s-tls", host.as_ref()?.host());
+            Some(json!({ "rel": rel, "port": port, "ips": ips, "priority": 10, "weight": 50, "sni": sni }))
+        };
+        answer("application/json", jrd(&[], ports.iter().filter_map(link)))
+    };
     Router::new()
         .route(
             "/.well-known/host-meta",
             get(|| async { answer("application/xrd+xml; charset=utf-8", xrd(&[])) }),
         )
-        .route("/.well-known/host-meta.json", get(|| async { answer("application/json", jrd(&[])) }))
+        .route("/.well-known/host-meta.json", get(as_json))
 }
 
 fn answer(content_type: &'static str, text: String) -> impl IntoResponse {
@@ -36,9 +52,9 @@ fn xrd(links: &[Link]) -> String {
     format!("<?xml version='1.0' encoding='utf-8'?>\n{}\n", xrd.to_xml())
 }
 
-fn jrd(links: &[Link]) -> String {
-    let links = links.iter().map(|link| serde_json::json!({ "rel": link.rel, "href": link.href }));
-    serde_json::json!({ "links": links.collect::<Vec<_>>() }).to_string()
+fn jrd(links: &[Link], of_servers: impl IntoIterator<Item = Value>) -> String {
+    let links = links.iter().map(|link| json!({ "rel": link.rel, "href": link.href }));
+    json!({ "links": links.chain(of_servers).collect::<Vec<_>>() }).to_string()
 }
 
 #[cfg(test)]
@@ -56,9 +72,9 @@ mod tests {
              <Link rel='urn:xmpp:alt-connections:websocket' href='wss://web.example.com:443/ws?a&amp;b'/></XRD>\n"
         );
         assert_eq!(
-            jrd(&links),
+            jrd(&links, []),
             r#"{"links":[{"href":"wss://web.example.com:443/ws?a&b","rel":"urn:xmpp:alt-connections:websocket"}]}"#
         );
-        assert_eq!(jrd(&[]), r#"{"links":[]}"#);
+        assert_eq!(jrd(&[], []), r#"{"links":[]}"#);
     }
 }

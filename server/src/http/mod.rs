@@ -13,8 +13,6 @@ mod host_meta;
 mod range;
 mod upload;
 
-use std::io;
-use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -22,13 +20,11 @@ use axum::Router;
 use hyper_util::rt::{TokioIo, TokioTimer};
 use hyper_util::service::TowerToHyperService;
 use tokio::io::{AsyncRead, AsyncWrite};
-use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
 
-use crate::c2s::admission::{Admission, Port};
-use crate::c2s::listener::listen;
-use crate::c2s::proxy_protocol;
 use crate::config::{Config, HttpListener, HttpTls};
+use crate::streams::admission::Admission;
+use crate::streams::listener::Arrival;
 use crate::telemetry::metrics::Metrics;
 use crate::tls::Tls;
 use crate::uploads::Uploads;
@@ -39,8 +35,6 @@ const HEADER_BYTES: usize = 16 << 10;
 const HEADERS: usize = 64;
 /// A handshake may take so long.
 const HANDSHAKE_TIME: Duration = Duration::from_secs(15);
-/// After an accept that failed for want of descriptors or memory.
-const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
 
 /// What every HTTP connection needs.
 pub struct Http {
@@ -55,7 +49,7 @@ pub struct Http {
 
 impl Http {
     pub fn new(uploads: Arc<Uploads>, tls: Arc<Tls>, config: &Config, metrics: Arc<Metrics>) -> Arc<Http> {
-        let router = host_meta::router();
+        let router = host_meta::router(config);
         let router = match config.modules.upload.enabled {
             true => router.merge(upload::router(uploads)),
             false => router,
@@ -78,28 +72,17 @@ impl Http {
     }
 
     /// Serves an accepted connection until it ends.
-    async fn serve(
+    pub async fn serve(
         self: Arc<Self>,
-        stream: TcpStream,
-        peer: SocketAddr,
-        listener: Arc<Accepting>,
+        arrival: Arrival,
+        settings: Arc<HttpListener>,
         stopping: watch::Receiver<bool>,
     ) {
-        let place = match self.admission.enter().and_then(|permit| permit.at(&listener.port)) {
-            Ok(place) => place,
-            Err(bound) => return self.metrics.refused(bound),
+        let Some((stream, peer, _permit)) = arrival.admit(&self.admission, &self.metrics).await else {
+            return;
         };
-        let proxies = &listener.settings.proxy_protocol_from;
-        let (stream, peer) = match proxy_protocol::receive(stream, peer, proxies).await {
-            Ok(received) => received,
-            Err(error) => return tracing::debug!(%peer, %error, "no PROXY header where one was due"),
-        };
-        let _permit = match self.admission.count_address(place, peer.ip()) {
-            Ok(permit) => permit,
-            Err(bound) => return self.metrics.refused(bound),
-        };
-        let silence = Duration::from_secs(listener.settings.idle_seconds.into());
-        let served = match listener.settings.tls {
+        let silence = Duration::from_secs(settings.idle_seconds.into());
+        let served = match settings.tls {
             HttpTls::None => self.converse(stream, silence, stopping).await,
             HttpTls::Direct => match self.tls.accept_https(stream, HANDSHAKE_TIME).await {
                 Ok(stream) => self.converse(stream, silence, stopping).await,
@@ -138,54 +121,6 @@ impl Http {
         tokio::select! {
             ended = connection => ended,
             _ = cut.wait_for(|cut| *cut) => Ok(()),
-        }
-    }
-}
-
-/// A port as its connections see it.
-struct Accepting {
-    settings: HttpListener,
-    port: Port,
-}
-
-pub struct Listener {
-    settings: HttpListener,
-    socket: TcpListener,
-}
-
-impl Listener {
-    pub fn bind(settings: &HttpListener) -> io::Result<Listener> {
-        let socket = listen(settings.ip, settings.port, settings.backlog)?;
-        Ok(Listener { settings: settings.clone(), socket })
-    }
-
-    pub fn address(&self) -> io::Result<SocketAddr> {
-        self.socket.local_addr()
-    }
-
-    /// Accepts until the server stops.
-    pub async fn run(self, http: Arc<Http>, mut stopping: watch::Receiver<bool>) {
-        let port = Port::new(self.settings.max_connections);
-        let accepting = Arc::new(Accepting { settings: self.settings, port });
-        loop {
-            let accepted = tokio::select! {
-                accepted = self.socket.accept() => accepted,
-                _ = stopping.changed() => return,
-            };
-            match accepted {
-                Ok((stream, peer)) => {
-                    // On a socket for both, IPv4 peers come as `::ffff:a.b.c.d`.
-                    let peer = SocketAddr::new(peer.ip().to_canonical(), peer.port());
-                    // The end of an answer is not to wait for more.
-                    let _ = stream.set_nodelay(true);
-                    let serve = http.clone().serve(stream, peer, accepting.clone(), stopping.clone());
-                    tokio::spawn(serve);
-                }
-                Err(error) => {
-                    tracing::warn!(%error, port = accepting.settings.port, "a connection could not be accepted");
-                    tokio::time::sleep(ACCEPT_PAUSE).await;
-                }
-            }
         }
     }
 }

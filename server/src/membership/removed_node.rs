@@ -47,6 +47,10 @@ impl Cluster for RemovedNode {
         Box::pin(std::future::ready(Ok(None)))
     }
 
+    fn claim<'a>(&'a self, _: &'a Jid, _: SessionId, _: Presence) -> Fut<'a, Result<bool, ClusterError>> {
+        Box::pin(std::future::ready(Err(ClusterError::Stopped)))
+    }
+
     fn take_over<'a>(&'a self, _: &'a Jid, _: SessionId, _: SessionId) -> Fut<'a, Result<(), ClusterError>> {
         Box::pin(std::future::ready(Err(ClusterError::NoQuorum)))
     }

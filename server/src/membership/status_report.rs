@@ -1,7 +1,7 @@
 //! The cluster as an operator sees it, and as this node knows it.
 
 use cluster::links::LinkStatus;
-use cluster::{ClusterStatus, NodeId, Presence, Role};
+use cluster::{Cluster, ClusterStatus, NodeId, Presence, Role};
 use serde::{Deserialize, Serialize};
 
 use super::{ClusterMode, ClusterNode, JoinProgress, Membership, running_db_nodes};
@@ -223,7 +223,7 @@ impl Membership {
         let nodes = status.nodes.iter().filter(|node| of.is_none_or(|of| is_called(node, of)));
         let mut sessions = Vec::new();
         for node in nodes {
-            sessions.extend(inner.member.table().sessions_of(node.node).into_iter().map(|entry| {
+            sessions.extend(inner.member.sessions_on(node.node).into_iter().map(|entry| {
                 SessionReport {
                     user: entry.jid.to_string(),
                     node: node.peer.name.clone(),

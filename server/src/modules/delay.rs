@@ -7,7 +7,7 @@ use xmpp_core::{Jid, ns};
 
 use crate::module_registry::{Module, RegistryBuilder};
 use crate::router::Router;
-use crate::router::hooks::{Answer, OnSent, RoutedStanza, Verdict};
+use crate::router::hooks::{Answer, OnReceived, OnSent, RoutedStanza, Sender, Verdict};
 
 pub struct Delay;
 
@@ -17,7 +17,8 @@ impl Module for Delay {
     }
 
     fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.on_sent(self);
+        host.on_sent(self.clone());
+        host.on_received(self);
     }
 }
 
@@ -33,5 +34,18 @@ impl OnSent for Delay {
             });
         }
         Answer::Now(Verdict::Pass)
+    }
+}
+
+impl OnReceived for Delay {
+    fn on_received<'a>(
+        &'a self,
+        routed: &'a mut RoutedStanza,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, Verdict> {
+        match routed.sender {
+            Sender::Remote(_) => self.on_sent(routed, router),
+            _ => Answer::Now(Verdict::Pass),
+        }
     }
 }

@@ -64,10 +64,9 @@ fn items(iq: &Iq<'_>, node: Option<&str>, router: &Router) -> Result<Element, St
         // Section 8: who may not see the resources is told of none.
         Target::Other { .. } | Target::Nobody(_) => return Ok(query),
         Target::Server(domain) if node.is_none() => {
-            let items = router
-                .services(domain)
-                .into_iter()
-                .map(|(jid, name)| Element::new("item", ns::DISCO_ITEMS).attr("jid", jid).attr("name", name));
+            let items = router.services(domain).into_iter().map(|(jid, name)| {
+                Element::new("item", ns::DISCO_ITEMS).attr("jid", jid).attr_opt("name", name)
+            });
             return Ok(query.children(items));
         }
         Target::Server(_) | Target::Service(_) => return Err(StanzaError::item_not_found()),

@@ -12,7 +12,7 @@ use crate::router::Router;
 use crate::router::hooks::{
     Answer, Delivered, OnDelivered, OnOffline, OnSent, OnSession, RoutedStanza, Verdict,
 };
-use crate::session::Session;
+use crate::session::{Delivery, Session};
 
 pub struct Events {
     pub offers: Arc<BestEffortEvents>,
@@ -62,7 +62,7 @@ impl OnDelivered for Events {
 
 /// Only of messages of which their recipient is to learn: no chat state wakes a telephone.
 impl OnOffline for Events {
-    fn on_offline(&self, stanza: &Stanza, router: &Arc<Router>) {
+    fn on_offline(&self, Delivery { stanza, .. }: &Delivery, router: &Arc<Router>) {
         let Some(to) = stanza.to.as_ref().filter(|to| to.local().is_some()) else { return };
         self.offers.offer(Passing::Push { message: passed(stanza, to.bare()) }, router.now());
     }

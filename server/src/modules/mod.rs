@@ -9,8 +9,10 @@ mod carbons;
 mod contact;
 mod csi;
 mod delay;
+mod delegation;
 mod disco;
 mod events;
+mod federated_presence;
 mod last_activity;
 mod legacy_session;
 mod mam;
@@ -18,6 +20,7 @@ mod offline;
 mod ping;
 mod presence;
 mod private_xml;
+mod privilege;
 mod register;
 mod roster;
 mod stanza_id;
@@ -84,6 +87,9 @@ pub fn install(parts: &Parts) -> Result<ModuleRegistry, Vec<String>> {
         add(true, Arc::new(events::Events { offers: offers.clone() }));
     }
 
+    // Components that act for accounts, or answer in place of the modules below.
+    add(true, Arc::new(privilege::Privilege { live: live() }));
+    add(true, Arc::new(delegation::Delegation { live: live(), nested: Default::default() }));
     // Answers.
     add(true, Arc::new(disco::Disco));
     add(true, Arc::new(contact::Contact { live: live() }));
@@ -105,5 +111,6 @@ pub fn install(parts: &Parts) -> Result<ModuleRegistry, Vec<String>> {
     add(true, Arc::new(roster::RosterModule { live: live() }));
     add(true, Arc::new(subscription::SubscriptionModule { live: live() }));
     add(true, Arc::new(presence::PresenceModule { live: live() }));
+    add(true, Arc::new(federated_presence::FederatedPresence::default()));
     host.build()
 }

@@ -2,8 +2,6 @@
 //! owner of what may wait. Where messages are saved before they are delivered it is this that saves
 //! them for those who are there, too.
 
-mod quota;
-
 use std::sync::Arc;
 
 use arc_swap::ArcSwap;
@@ -13,11 +11,11 @@ use xmpp_core::{StanzaError, ns};
 use crate::config::Config;
 use crate::module_registry::{Module, RegistryBuilder, Scope};
 use crate::router::hooks::{Answer, OnReceived, RoutedStanza, Verdict};
+use crate::router::quota::OfflineQuota;
 use crate::router::storable::is_queued;
 use crate::router::{Router, wait};
 use crate::storage::AccountNumber;
 use crate::telemetry::bound::Bound;
-use quota::OfflineQuota;
 
 pub struct Offline {
     live: Arc<ArcSwap<Config>>,

@@ -40,13 +40,13 @@ impl Module for SubscriptionModule {
 impl OnSent for SubscriptionModule {
     fn on_sent<'a>(&'a self, routed: &'a mut RoutedStanza, router: &'a Arc<Router>) -> Answer<'a, Verdict> {
         match verb(&routed.stanza) {
-            Some(verb) => Answer::later(self.send(verb, &routed.stanza, router)),
+            Some(verb) => Answer::later(self.send(verb, routed, router)),
             None => Answer::Now(Verdict::Pass),
         }
     }
 }
 
-/// The hooks of sent stanzas are not called for what the server or an operator sends in an account's name.
+/// The hooks of sent stanzas are not called for other servers, nor for what the server sends in an account's name.
 impl OnReceived for SubscriptionModule {
     fn on_received<'a>(
         &'a self,
@@ -54,7 +54,7 @@ impl OnReceived for SubscriptionModule {
         router: &'a Arc<Router>,
     ) -> Answer<'a, Verdict> {
         match verb(&routed.stanza) {
-            Some(verb) => Answer::later(self.send(verb, &routed.stanza, router)),
+            Some(verb) => Answer::later(self.send(verb, routed, router)),
             None => Answer::Now(Verdict::Pass),
         }
     }
@@ -77,14 +77,18 @@ impl SubscriptionModule {
         RosterLimits { items: limits.roster_items, requests: limits.subscription_requests }
     }
 
-    async fn send(&self, verb: Verb, stanza: &Stanza, router: &Arc<Router>) -> Verdict {
+    async fn send(&self, verb: Verb, routed: &RoutedStanza, router: &Arc<Router>) -> Verdict {
+        let stanza = &routed.stanza;
         let (Some(from), Some(to)) = (&stanza.from, &stanza.to) else {
             return Verdict::Refuse(StanzaError::bad_request());
         };
         let to_is_served = router.is_served(to.domain());
         if verb == Verb::Subscribe && !to_is_served {
-            // Section 3.1.2: the router says that there is no way to that server.
-            return Verdict::Pass;
+            // Section 3.1.2: where there is no way to that server, the roster stays as it is.
+            let route = router.find_route(from.domain(), to.domain());
+            if let Err(error) = route.and_then(|route| router.count_new_domain(routed, &route)) {
+                return Verdict::Refuse(error);
+            }
         }
         // Section 8.5.3.2.2: of all four only a request may miss its resource.
         if verb != Verb::Subscribe && to.is_full() && to_is_served && router.session_at(to).is_none() {

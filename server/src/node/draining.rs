@@ -18,6 +18,10 @@ const PAUSE: Duration = Duration::from_millis(100);
 /// What of the time to stop is left for sessions that nobody fetches, to end as others do (delivery: session-end).
 const FOR_THE_REST: Duration = Duration::from_secs(5);
 
+/// The other nodes may take so long to learn that this one opens no routes, and its streams so long to close.
+const RESIGNED: Duration = Duration::from_millis(500);
+const ROUTES_ENDED: Duration = Duration::from_secs(5);
+
 /// What became of the sessions of a node that was drained.
 pub struct Drained {
     pub sessions: usize,
@@ -45,6 +49,7 @@ impl Node {
         };
         let is_in_time = tokio::time::timeout(limit, ended).await.is_ok();
         self.end_all();
+        self.drain_routes().await;
         self.router.peers.drain.set(Drain::Drained);
         let fetched = sessions.iter().filter(|session| session.transfers_to().is_some()).count();
         let left = if is_in_time { 0 } else { self.router.sessions.len() };
@@ -82,6 +87,19 @@ impl Node {
         }
         for session in sessions {
             session.control.until_finished().await;
+        }
+    }
+
+    /// Leaves the routes to other nodes. Behind the sessions, whose last presence is still to go.
+    pub(super) async fn drain_routes(&self) {
+        let (cluster, candidate) = (&self.router.cluster, self.candidate());
+        let resigned = cluster.close(&candidate, self.candidacy);
+        // Without a majority the command is applied later, or the node is declared down.
+        let _ =
+            tokio::time::timeout(if cluster.hears_leader() { RESIGNED } else { Duration::ZERO }, resigned)
+                .await;
+        if tokio::time::timeout(ROUTES_ENDED, self.s2s.drain()).await.is_err() {
+            tracing::warn!("some streams of servers or components did not end in time");
         }
     }
 

@@ -7,8 +7,8 @@ use std::sync::{Arc, OnceLock, Weak};
 use parking_lot::Mutex;
 
 use super::{Node, StartError};
-use crate::c2s::listener::listen;
 use crate::config::Config;
+use crate::streams::listener::listen;
 use crate::telemetry::health::Health;
 use crate::telemetry::http::{Shown, serve};
 use crate::telemetry::metrics::Metrics;

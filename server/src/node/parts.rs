@@ -75,6 +75,7 @@ pub(super) fn domains(config: &Config) -> Domains {
     };
     Domains {
         default: hosts.first().map(|host| host.as_str().to_owned()).unwrap_or_default(),
+        disabled: Default::default(),
         by_name: hosts.iter().map(|host| (host.as_str().to_owned(), domain(host.as_str()))).collect(),
     }
 }

@@ -20,6 +20,7 @@ pub enum StartError {
     Modules(Vec<String>),
     Events(String),
     Tracing(HttpError),
+    Authorities(String),
     /// It cannot be a node of its cluster.
     Cluster(OpenError),
     Certificates(Vec<CertificateError>),
@@ -43,6 +44,7 @@ impl std::fmt::Display for StartError {
             StartError::Modules(errors) => f.write_str(&errors.join("\n")),
             StartError::Events(error) => f.write_str(error),
             StartError::Tracing(error) => write!(f, "tracing.ca: {error}"),
+            StartError::Authorities(why) => write!(f, "s2s.ca: {why}"),
             StartError::Cluster(error) => error.fmt(f),
             StartError::Certificates(errors) => {
                 let lines: Vec<String> = errors.iter().map(|error| error.to_string()).collect();

@@ -3,13 +3,16 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use cluster::{CANDIDATES, Presence};
 use tokio::time::Instant;
+use xmpp_core::Jid;
 
 use super::Node;
 use crate::cold::Cold;
 use crate::config::Config;
 use crate::job_lease::{self, JobLease};
 use crate::retention;
+use crate::router::routes::WIRE_VERSION;
 use crate::session::End;
 use crate::storage::archive::Tended;
 use crate::storage::{Finish, Job, StoreError, Write, Written};
@@ -18,6 +21,7 @@ use crate::storage::{Finish, Job, StoreError, Write, Written};
 const LOOK_EVERY: Duration = Duration::from_secs(5);
 /// How often it is asked whether an upgrade is over.
 const UPGRADE_LOOK_EVERY: Duration = Duration::from_secs(5 * 60);
+const CLAIM_AGAIN: Duration = Duration::from_millis(250);
 
 impl Node {
     pub fn turn(&self, job: Job) -> JobLease {
@@ -122,6 +126,31 @@ impl Node {
     pub(super) async fn end_when_out(self: Arc<Self>) {
         self.membership.until_out().await;
         self.router.sessions.all().iter().for_each(|session| _ = session.end(End::Shutdown));
+        self.drain_routes().await;
+    }
+
+    /// Stands as a candidate for owner node, and looks after the routes that fall to it, until it drains.
+    pub(super) async fn own_routes(self: Arc<Self>) {
+        let (cluster, candidate, mut closing) =
+            (&self.router.cluster, self.candidate(), self.closing.subscribe());
+        let work = async {
+            cluster.until_version(WIRE_VERSION).await;
+            while !cluster.hears_leader()
+                || cluster.claim(&candidate, self.candidacy, Presence::Willing).await != Ok(true)
+            {
+                tokio::time::sleep(CLAIM_AGAIN).await;
+            }
+            tokio::join!(self.router.clone().sweep_routes(), self.components.clone().expire());
+        };
+        tokio::select! {
+            biased;
+            _ = closing.wait_for(|closing| *closing) => {}
+            () = Box::pin(work) => {}
+        }
+    }
+
+    pub(super) fn candidate(&self) -> Jid {
+        CANDIDATES.with_resource(&self.router.node().0.to_string()).expect("a number is a resource")
     }
 
     /// Asks the store how it is.

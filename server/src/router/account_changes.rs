@@ -75,7 +75,7 @@ impl Router {
         self.apply(&[], &effects).await;
     }
 
-    async fn apply(&self, accounts: &[BareJid], effects: &[Effect]) {
+    async fn apply(self: &Arc<Self>, accounts: &[BareJid], effects: &[Effect]) {
         let named = accounts.iter().chain(effects.iter().flat_map(accounts_of));
         let changed: BTreeSet<&BareJid> = named.filter(|jid| self.is_served(jid.domain())).collect();
         for account in changed {
@@ -137,6 +137,10 @@ impl Router {
     /// A roster push to the owner's interested sessions, to each with an id of its own (RFC 6121
     /// section 2.1.6). Nobody waits for an answer.
     fn push(&self, owner: &BareJid, item: &Element, version: RosterVersion) {
+        self.modules()
+            .remote
+            .iter()
+            .for_each(|(_, hook)| hook.on_roster_push(owner, &|| push_payload(item, version), self));
         if !self.cluster.find(owner).is_empty() {
             self.push_to_all(owner, Step::Roster(version), &push_payload(item, version));
         }
@@ -175,15 +179,25 @@ impl Router {
     }
 
     /// A request goes to available sessions, its answer and a cancellation to interested ones (RFC 6121
-    /// section 2.2). A recipient of another server is out of reach as yet.
-    async fn deliver_subscription(&self, from: &BareJid, to: &BareJid, verb: Verb, request: Option<&[u8]>) {
-        if self.cluster.find(to).is_empty() {
+    /// section 2.2). For another server it is saved, and waits.
+    async fn deliver_subscription(
+        self: &Arc<Self>,
+        from: &BareJid,
+        to: &BareJid,
+        verb: Verb,
+        request: Option<&[u8]>,
+    ) {
+        let is_remote = !self.is_served(to.domain());
+        if !is_remote && self.cluster.find(to).is_empty() {
             return;
         }
         let Some(stanza) = subscription_stanza(from, to, verb, request) else { return };
         let own = self.accounts.find(from).get().await.ok().flatten();
         if own.as_deref().is_some_and(|own| own.blocks(&to.jid())) {
             return;
+        }
+        if is_remote {
+            return Box::pin(self.send_subscription(stanza, to.jid())).await;
         }
         let delivery = Arc::new(Delivery::new(stanza, self.now()));
         let is_blocked =

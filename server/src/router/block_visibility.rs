@@ -29,6 +29,13 @@ impl Router {
         let account = after.jid.clone();
         let mut sight = VisibilityChange { account, gone: Vec::new(), back: Vec::new(), seen: Vec::new() };
         for contact in after.contacts().iter().filter(|contact| contact.subscription.from()) {
+            let remote = contact.jid.jid();
+            if !self.is_served(remote.domain()) && before.blocks(&remote) != after.blocks(&remote) {
+                for presence in self.presences(&after.jid.jid(), &remote, true).await {
+                    let gone = presence.from.as_ref().filter(|_| after.blocks(&remote)).map(unavailable_from);
+                    self.notify_remote(gone.unwrap_or(presence).with_to(remote.clone()));
+                }
+            }
             for entry in self.cluster.find(&contact.jid).iter() {
                 match (before.blocks(&entry.jid), after.blocks(&entry.jid)) {
                     (false, true) => sight.gone.push(entry.session),

@@ -33,6 +33,8 @@ pub(super) struct Pending {
 /// What comes behind the save.
 enum AfterSave {
     Deliver(Jid),
+    /// It goes to the route of this address.
+    Route(Jid),
     /// Only its sender's archive has it.
     SenderOnly(Verdict),
 }
@@ -40,6 +42,10 @@ enum AfterSave {
 impl Pending {
     pub(super) fn new(routed: RoutedStanza, to: Jid) -> Pending {
         Pending::before(routed, AfterSave::Deliver(to))
+    }
+
+    pub(super) fn for_route(routed: RoutedStanza, address: Jid) -> Pending {
+        Pending::before(routed, AfterSave::Route(address))
     }
 
     pub(super) fn for_sender_only(routed: RoutedStanza, verdict: Verdict) -> Pending {
@@ -126,6 +132,7 @@ impl Router {
     fn after_save(self: &Arc<Self>, routed: RoutedStanza, behind: AfterSave) {
         match behind {
             AfterSave::Deliver(to) => self.deliver(&routed, &to),
+            AfterSave::Route(address) => self.deliver_to_route(&routed, &address),
             AfterSave::SenderOnly(verdict) => drop(self.apply_verdict(&routed, verdict)),
         }
     }

@@ -126,7 +126,7 @@ impl Router {
         self.acknowledge_if_remote(delivery, delivered.given.iter().map(|given| given.session));
         self.modules().delivered.iter().for_each(|(_, hook)| hook.on_delivered(&delivered, self));
         if delivered.given.is_empty() {
-            self.modules().offline.iter().for_each(|(_, hook)| hook.on_offline(&delivery.stanza, self));
+            self.modules().offline.iter().for_each(|(_, hook)| hook.on_offline(delivery, self));
         }
         true
     }
@@ -143,8 +143,8 @@ impl Router {
         }
     }
 
-    /// A message that nobody gets, since it was refused or dropped after it was sent: for those who copy what is sent.
-    /// To its recipient it never came (delivery: saved-first, blocked-before-saving).
+    /// A message that no session here gets, since it left by a route, or was refused or dropped after it was sent: for those
+    /// who copy what is sent (delivery: saved-first, blocked-before-saving).
     pub(super) fn copy_undelivered(self: &Arc<Self>, routed: &RoutedStanza) {
         if routed.stanza.kind == Kind::Message {
             let sender = routed.sent_by();

@@ -1,21 +1,25 @@
-//! The places where a module takes part in a stanza's way: six traits, and what their answers mean.
+//! The places where a module takes part in a stanza's way: its traits, and what their answers mean.
 //!
 //! The order in which modules are called is the order of lines in `modules/mod.rs`.
 
-use std::net::IpAddr;
+mod iq;
+
 use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll};
 
-use cluster::{Entry, NodeId, SessionId};
-use parking_lot::Mutex;
+use cluster::{Entry, LostSession, NodeId, SessionId};
 use smallvec::SmallVec;
 use tokio::sync::mpsc;
 use tokio::time::Instant;
-use xmpp_core::{BareJid, Element, Jid, Stanza, StanzaError};
+use xmpp_core::{BareJid, Jid, Payload, Stanza, StanzaError};
+
+pub use iq::{AnswerIq, Iq, IqResult, RegisterAccount, Registrant, Target};
 
 use crate::accounts::AccountInfo;
+use crate::config::Component;
 use crate::router::Router;
+use crate::router::routes::{Destination, Receipt, RouteEvent};
 use crate::session::{Delivery, Session};
 use crate::storage::{AccountNumber, Fut, MessageId, Millis, Owner, RemoteJidHash, Role};
 use crate::telemetry::traces::Span;
@@ -73,7 +77,6 @@ pub enum Verdict {
 }
 
 /// Who brought a stanza to the router.
-#[derive(Clone)]
 pub enum Sender {
     /// A client's session on this node.
     Session(Arc<Session>),
@@ -81,6 +84,8 @@ pub enum Sender {
     Server,
     /// The operator, in the name of `stanza.from`. The channel takes a refusal, and closes when the stanza is handled.
     Operator(mpsc::Sender<StanzaError>),
+    /// The stream of another server, or of a component.
+    Remote(Receipt),
 }
 
 /// A stanza on its way through the hooks.
@@ -101,6 +106,8 @@ pub struct RoutedStanza {
     pub reservation: Option<Box<dyn Send + Sync>>,
     /// Its id, once it is saved.
     pub saved: Option<MessageId>,
+    /// A hook has granted its sender the rights of its recipient (XEP-0356).
+    pub is_privileged: bool,
     /// Its span ends with it, when it is handled.
     pub span: Span,
 }
@@ -117,6 +124,7 @@ impl RoutedStanza {
             came: Instant::now(),
             reservation: None,
             saved: None,
+            is_privileged: false,
             span: Span::default(),
         }
     }
@@ -154,7 +162,7 @@ impl RoutedStanza {
         const NONE: SessionId = SessionId { node: NodeId(0), number: u64::MAX };
         match &self.sender {
             Sender::Session(session) => Some((session.id, &session.jid)),
-            Sender::Server | Sender::Operator(_) => {
+            Sender::Server | Sender::Operator(_) | Sender::Remote(_) => {
                 self.sender_account.as_ref().and(self.stanza.from.as_ref()).map(|jid| (NONE, jid))
             }
         }
@@ -165,10 +173,27 @@ impl RoutedStanza {
         Arc::new(Delivery::new(self.stanza.clone(), self.time).traced(self.span.context()))
     }
 
+    /// Is nothing that its sender sent before it still on its way through a commit?
+    pub fn is_in_order(&self) -> bool {
+        match &self.sender {
+            Sender::Session(session) => session.inbound.is_empty(),
+            Sender::Remote(receipt) => receipt.is_in_order(),
+            Sender::Server | Sender::Operator(_) => true,
+        }
+    }
+
+    /// The connection of the component that sent it, as the address of its route.
+    pub fn instance(&self) -> Option<&Jid> {
+        match &self.sender {
+            Sender::Remote(receipt) => receipt.inbound.instance.as_ref(),
+            _ => None,
+        }
+    }
+
     pub fn session(&self) -> Option<&Arc<Session>> {
         match &self.sender {
             Sender::Session(session) => Some(session),
-            Sender::Server | Sender::Operator(_) => None,
+            Sender::Server | Sender::Operator(_) | Sender::Remote(_) => None,
         }
     }
 }
@@ -267,7 +292,22 @@ pub trait OnDelivered: Send + Sync {
 
 /// Called for a message that no session took, behind its save.
 pub trait OnOffline: Send + Sync {
-    fn on_offline(&self, stanza: &Stanza, router: &Arc<Router>);
+    fn on_offline(&self, message: &Delivery, router: &Arc<Router>);
+}
+
+/// Other servers and components. Synchronous.
+pub trait OnRemote: Send + Sync {
+    /// A component has connected to this node; `instance` is the address of that connection's route.
+    fn on_component(&self, _component: &Component, _instance: &Jid, _router: &Arc<Router>) {}
+
+    /// A route has changed, on whatever node. Called on every node.
+    fn on_route(&self, _destination: &Destination, _event: RouteEvent, _router: &Arc<Router>) {}
+
+    /// A session of this node is given presence from a domain that is not served.
+    fn on_presence(&self, _session: &Session, _presence: &Stanza, _router: &Router) {}
+
+    /// A roster has changed. Called on the node that changed it.
+    fn on_roster_push(&self, _owner: &BareJid, _query: &dyn Fn() -> Payload, _router: &Router) {}
 }
 
 /// A session's life.
@@ -285,6 +325,17 @@ pub trait OnSession: Send + Sync {
     fn on_missed_push<'a>(&'a self, _session: &'a Arc<Session>, _router: &'a Arc<Router>) -> Answer<'a, ()> {
         Answer::Now(())
     }
+    /// It has lost its connection, and may be resumed (XEP-0198).
+    fn on_hibernate(&self, _session: &Arc<Session>, _router: &Arc<Router>) {}
+
+    /// It has a new connection.
+    fn on_resume(&self, _session: &Arc<Session>, _router: &Arc<Router>) {}
+
+    /// These sessions went with another node, where no hook was called for them. Called on every node that is left.
+    fn on_node_down<'a>(&'a self, _gone: &'a [LostSession], _router: &'a Arc<Router>) -> Answer<'a, ()> {
+        Answer::Now(())
+    }
+
     /// It is transferred to another node: the module's state of it, for `on_transfer_in` there.
     fn on_transfer_out(&self, _session: &Session) -> Option<String> {
         None
@@ -301,89 +352,4 @@ pub trait OnSession: Send + Sync {
     fn on_ended<'a>(&'a self, _session: &'a Arc<Session>, _router: &'a Arc<Router>) -> Answer<'a, ()> {
         Answer::Now(())
     }
-}
-
-/// An IQ get or set for the server or for an account of ours.
-pub struct Iq<'a> {
-    pub stanza: &'a Stanza,
-    /// The asker's full address (or another server's entity).
-    pub from: &'a Jid,
-    pub target: Target,
-    /// `set` or `get`.
-    pub is_set: bool,
-    /// The one child, parsed.
-    pub query: Element,
-    /// The asker's session, if it is one of this node.
-    pub session: Option<&'a Arc<Session>>,
-    /// See [`Iq::then`].
-    pub after_reply: Mutex<Option<Fut<'static, ()>>>,
-    /// See [`Iq::answer_later`].
-    pub slow_reply: Mutex<Option<Fut<'static, IqResult>>>,
-}
-
-/// For whom an IQ is.
-#[derive(Debug, Clone)]
-pub enum Target {
-    /// A served domain.
-    Server(String),
-    /// A service of the served domain that is named here; only what the service itself answers comes so.
-    Service(String),
-    /// An account of the asker's own: `to` is none or the own bare address.
-    Own(Arc<AccountInfo>),
-    /// Another's account, which exists.
-    Other { account: Arc<AccountInfo>, subscribed: bool },
-    /// An address of a served domain that no account has. Answer as for an account that does not
-    /// want to be seen (delivery: no-account-probing; `service-unavailable`, `disco#items` empty).
-    Nobody(BareJid),
-}
-
-impl Iq<'_> {
-    /// For what can only be asked and not be set.
-    pub fn is_get(&self) -> Result<(), StanzaError> {
-        if self.is_set { Err(StanzaError::not_allowed()) } else { Ok(()) }
-    }
-
-    /// The asker's own account, for what nobody else may see or change: `error` for all others, so
-    /// that it does not show whose account exists.
-    pub fn own(&self, error: StanzaError) -> Result<&Arc<AccountInfo>, StanzaError> {
-        match &self.target {
-            Target::Own(account) => Ok(account),
-            _ => Err(error),
-        }
-    }
-
-    /// The answer takes until its asker reads on: the asker's next stanza is not to wait for it, which may
-    /// be the acknowledgement that makes room. What the hook itself returns is then of no account.
-    pub fn answer_later(&self, answer: impl Future<Output = IqResult> + Send + 'static) {
-        *self.slow_reply.lock() = Some(Box::pin(answer));
-    }
-
-    /// To be done once the answer is in the asker's mailbox, and before its next stanza is read.
-    pub fn then(&self, what: impl Future<Output = ()> + Send + 'static) {
-        *self.after_reply.lock() = Some(Box::pin(what));
-    }
-}
-
-pub type IqResult = Result<Option<Element>, StanzaError>;
-
-/// Answers the IQs of a namespace. The engine makes the reply of what is returned, so that none goes
-/// unanswered.
-pub trait AnswerIq: Send + Sync {
-    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult>;
-}
-
-/// A client that has not authenticated and wants an account.
-pub struct Registrant<'a> {
-    /// The domain of the stream.
-    pub domain: &'a str,
-    pub address: IpAddr,
-    /// `set` or `get`.
-    pub is_set: bool,
-    /// The `<query/>` of `jabber:iq:register`.
-    pub query: Element,
-}
-
-/// Makes accounts for clients that have none (XEP-0077 section 3.1.1).
-pub trait RegisterAccount: Send + Sync {
-    fn register<'a>(&'a self, registrant: &'a Registrant<'a>, router: &'a Arc<Router>) -> Fut<'a, IqResult>;
 }

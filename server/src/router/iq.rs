@@ -7,7 +7,7 @@ use cluster::SessionId;
 use parking_lot::Mutex;
 use xmpp_core::{Condition, Jid, Kind, Payload, Stanza, StanzaError, Type};
 
-use super::hooks::{Iq, IqResult, RoutedStanza, Target, Verdict};
+use super::hooks::{Iq, IqResult, RoutedStanza, Sender, Target, Verdict};
 use super::message::unavailable;
 use super::peers::{Audience, PeerMessage, SessionLocation};
 use super::{Handled, Router};
@@ -16,8 +16,19 @@ use crate::session::{Delivery, Put, Session};
 use crate::storage::Fut;
 
 impl Router {
-    /// For an address beside a served domain's, at which a service stands: it answers IQs, and knows nothing else.
-    pub(super) async fn to_service(self: &Arc<Self>, routed: RoutedStanza, to: Jid) -> Handled {
+    /// For an address beside a served domain's, at which a service stands.
+    pub(super) async fn to_service(
+        self: &Arc<Self>,
+        service: &Service,
+        mut routed: RoutedStanza,
+        to: Jid,
+    ) -> Handled {
+        if let Some(hook) = &service.stanzas {
+            match hook.on_received(&mut routed, self).get().await {
+                Verdict::Pass => {}
+                verdict => return self.archive_for_sender(routed, verdict).await,
+            }
+        }
         match routed.stanza.kind {
             Kind::Iq if to.is_domain() => self.iq(routed, to).await,
             Kind::Presence => Handled::Now,
@@ -26,16 +37,19 @@ impl Router {
     }
 
     /// The service that stands at an address, and its domain.
-    pub(super) fn service<'a>(&'a self, to: &'a Jid) -> Option<(&'a Service, &'a str)> {
-        let (label, domain) = to.domain().split_once('.')?;
-        // A domain that is served itself is no other's service.
-        let stands = !self.is_served(to.domain()) && self.is_served(domain);
-        let service = self.modules().services.get(label).filter(|_| stands)?;
-        Some((service, domain))
+    pub(super) fn service<'a>(&self, name: &'a str) -> Option<(&Service, &'a str)> {
+        let (label, domain) = name.split_once('.')?;
+        let service = self.modules().services.get(label)?;
+        // A served domain or a component of that name goes before it.
+        (self.is_served(domain) && !self.is_served(name) && !self.is_component(name))
+            .then_some((service, domain))
     }
 
     pub(super) async fn iq(self: &Arc<Self>, routed: RoutedStanza, to: Jid) -> Handled {
         let is_request = matches!(routed.stanza.type_, Type::Get | Type::Set);
+        if self.take_answer(&routed.stanza) {
+            return Handled::Now;
+        }
         if to.is_full() && to.local().is_some() {
             return self.iq_to_session(routed, &to, is_request);
         }
@@ -62,10 +76,14 @@ impl Router {
             Ok(element) => {
                 let payload = element.map_or_else(Payload::empty, |element| Payload::from_element(&element));
                 let reply = Stanza { payload, ..routed.stanza.result() };
-                // What a session asked for may wait for room in its own mailbox; nobody else waits with it.
-                if let Some(session) = routed.session() {
-                    let reply = Delivery::new(reply, self.now()).traced(routed.span.context());
-                    session.put_waiting(Arc::new(reply)).await;
+                match &routed.sender {
+                    // What a session asked for may wait for room in its own mailbox; nobody else waits with it.
+                    Sender::Session(session) => {
+                        let reply = Delivery::new(reply, self.now()).traced(routed.span.context());
+                        session.put_waiting(Arc::new(reply)).await;
+                    }
+                    Sender::Remote(_) => self.answer_remote(routed.instance(), reply),
+                    Sender::Server | Sender::Operator(_) => _ = self.take_answer(&reply),
                 }
             }
             Err(error) => {
@@ -95,7 +113,8 @@ impl Router {
         let stanza = &routed.stanza;
         let (time, numbers) = (routed.time, vec![to.number]);
         let message = PeerMessage::Stanza { stanza: stanza.clone(), time, to: numbers, audience };
-        if !is_request {
+        // The answer to a remote asker does not pass this node, which hence cannot know that there was none.
+        if !is_request || self.is_from_remote(stanza) {
             return self.send_or_queue(to.node, &message);
         }
         // More are remembered than may be.
@@ -124,13 +143,15 @@ impl Router {
         };
         routed.span.set("xmpp.namespace", &child.ns);
         let host = self.modules();
-        let service = self.service(to);
+        let service = self.service(to.domain());
         let target = match (to.local(), &routed.recipient) {
             (None, _) => match service {
                 Some((_, domain)) => Target::Service(domain.to_owned()),
                 None => Target::Server(to.domain().to_owned()),
             },
-            (Some(_), Some(account)) if account.jid == from.bare() => Target::Own(account.clone()),
+            (Some(_), Some(account)) if account.jid == from.bare() || routed.is_privileged => {
+                Target::Own(account.clone())
+            }
             (Some(_), Some(account)) => Target::Other {
                 account: account.clone(),
                 subscribed: account.shows_presence_to(&from.bare()),

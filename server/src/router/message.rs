@@ -63,8 +63,7 @@ impl Router {
             Targets::Nobody | Targets::Sessions(_) => {}
         }
         let save_first = self.saves_first(&routed, to, &entries);
-        let in_order = routed.session().is_none_or(|session| session.inbound.is_empty());
-        if !in_order || (!routed.owners.is_empty() && save_first) {
+        if !routed.is_in_order() || (!routed.owners.is_empty() && save_first) {
             return Next::Commit(routed);
         }
         self.deliver_unsaved(routed, to, &entries).map_or(Next::Done, Next::Commit)

@@ -13,12 +13,16 @@ mod before_login;
 pub mod block_visibility;
 mod commit;
 mod deliver;
+pub mod forwarded;
 mod iq;
 mod message;
 mod pace;
 pub mod peers;
 mod presence;
 pub mod presence_broadcast;
+pub mod quota;
+pub mod remote;
+pub mod routes;
 mod server_iqs;
 mod session_end;
 mod stanza_id;
@@ -26,7 +30,7 @@ pub mod storable;
 
 use std::sync::{Arc, OnceLock};
 
-use ahash::HashMap;
+use ahash::{HashMap, HashSet};
 use arc_swap::ArcSwap;
 use cluster::{Cluster, NodeId};
 use smallvec::SmallVec;
@@ -46,6 +50,8 @@ use commit::Pending;
 use hooks::{RoutedStanza, Sender, Verdict};
 use pace::Pace;
 use peers::{PeerInvalidation, PeerState};
+use routes::Routes;
+pub use server_iqs::ExpectedAnswer;
 use server_iqs::ServerIqs;
 
 pub use stanza_id::StanzaIds;
@@ -65,7 +71,9 @@ pub struct Router {
     /// Opaque ids for saved messages.
     pub stanza_ids: StanzaIds,
     /// IQs of the server's own that wait for an answer.
-    server_iqs: ServerIqs,
+    server_iqs: Arc<ServerIqs>,
+    /// The ways to other servers and to components.
+    pub routes: Routes,
     /// What this node knows of the others, and what is under way between them.
     pub peers: PeerState,
     /// This node.
@@ -81,6 +89,14 @@ pub struct Router {
 pub struct Domains {
     pub default: String,
     pub by_name: HashMap<String, Domain>,
+    /// Domains of this server that are out of service.
+    pub disabled: HashSet<String>,
+}
+
+impl Domains {
+    pub fn is_disabled(&self, domain: &str) -> bool {
+        self.disabled.contains(domain)
+    }
 }
 
 #[derive(Debug, Clone)]
@@ -133,7 +149,8 @@ impl Router {
             tracer,
             domains: ArcSwap::from_pointee(domains),
             stanza_ids,
-            server_iqs: ServerIqs::default(),
+            server_iqs: Arc::default(),
+            routes: Routes::default(),
             peers: PeerState::default(),
             node,
             account_changes: AccountChanges::default(),
@@ -156,13 +173,15 @@ impl Router {
         }
     }
 
-    /// The services of a served domain: address and name.
-    pub fn services(&self, domain: &str) -> Vec<(String, &'static str)> {
+    /// The services and components of a served domain: address and name.
+    pub fn services(&self, domain: &str) -> Vec<(String, Option<&'static str>)> {
         let services = self.modules().services.iter();
         let mut services: Vec<_> =
-            services.map(|(label, service)| (format!("{label}.{domain}"), service.name)).collect();
+            services.map(|(label, service)| (format!("{label}.{domain}"), Some(service.name))).collect();
         // Of one that is a domain of its own that domain tells.
-        services.retain(|(address, _)| !self.is_served(address));
+        services.retain(|(address, _)| self.service(address).is_some());
+        let config = self.routes.config.load();
+        services.extend(config.components_of(domain).map(|component| (component.name.to_string(), None)));
         services.sort_unstable();
         services
     }
@@ -192,13 +211,12 @@ impl Router {
     /// A stanza of the operator's: in the name of an account, as if one of its clients had sent it, or in that of a
     /// domain. Returns when it is saved, passed on or refused (delivery: saved-first).
     pub async fn submit_as_operator(self: &Arc<Self>, stanza: Stanza) -> Result<(), StanzaError> {
-        let (refuses, mut refusal) = mpsc::channel(1);
-        let sender = Sender::Operator(refuses);
         match stanza.from.as_ref().filter(|from| from.local().is_some()).map(Jid::bare) {
-            Some(account) => self.sent(sender, &account, stanza, Instant::now()).await,
-            None => self.receive(self.begin(stanza, sender)).await,
-        };
-        refusal.recv().await.map_or(Ok(()), Err)
+            Some(account) => {
+                until_handled(|sender| self.sent(sender, &account, stanza, Instant::now())).await
+            }
+            None => until_handled(|sender| self.receive(self.begin(stanza, sender))).await,
+        }
     }
 
     /// A stanza that comes to the server now.
@@ -242,7 +260,7 @@ impl Router {
         self.receive(self.begin(stanza, Sender::Server)).await
     }
 
-    /// A stanza for a domain of ours: *received* hooks, and then what its kind does.
+    /// Finds the recipient. For a served domain: *received* hooks, and then what its kind does.
     async fn receive(self: &Arc<Self>, mut routed: RoutedStanza) -> Handled {
         // RFC 6120 section 10.3: without `to` it is for the sender's own account.
         let to = match (&routed.stanza.to, &routed.stanza.from) {
@@ -251,11 +269,10 @@ impl Router {
             (None, None) => return Handled::Now,
         };
         if !self.is_served(to.domain()) {
-            if self.service(&to).is_some() {
-                return self.to_service(routed, to).await;
-            }
-            let error = StanzaError::new(Condition::RemoteServerNotFound);
-            return self.archive_for_sender(routed, Verdict::Refuse(error)).await;
+            return match self.service(to.domain()) {
+                Some((service, _)) => Box::pin(self.to_service(service, routed, to)).await,
+                None => self.to_remote(routed, to).await,
+            };
         }
         if to.local().is_some() {
             match self.accounts.find(&to.bare()).get().await {
@@ -294,15 +311,19 @@ impl Router {
     fn refuse(self: &Arc<Self>, routed: &RoutedStanza, error: &StanzaError) -> Handled {
         let RoutedStanza { sender, stanza, span, .. } = routed;
         span.fail(&error.condition.as_str());
-        if let Sender::Operator(refuses) = sender {
+        match sender {
             // The operator may have stopped waiting.
-            let _ = refuses.try_send(error.clone());
-        }
-        if let (Sender::Session(session), Some(reply)) = (sender, stanza.error_reply(error)) {
-            self.metrics.stanza_error(error.condition);
-            let delivery = Arc::new(Delivery::new(reply, self.now()));
-            session.put(delivery.clone());
-            self.copy_error(session, &delivery);
+            Sender::Operator(refuses) => _ = refuses.try_send(error.clone()),
+            Sender::Remote(receipt) => self.refuse_remote(receipt, stanza, error),
+            Sender::Server => _ = stanza.error_reply(error).map(|reply| self.take_answer(&reply)),
+            Sender::Session(session) => {
+                if let Some(reply) = stanza.error_reply(error) {
+                    self.metrics.stanza_error(error.condition);
+                    let delivery = Arc::new(Delivery::new(reply, self.now()));
+                    session.put(delivery.clone());
+                    self.copy_error(session, &delivery);
+                }
+            }
         }
         Handled::Now
     }
@@ -319,7 +340,7 @@ impl Router {
     }
 
     /// On which node the table has an available session of a full address.
-    pub(super) fn shown_at(&self, jid: &Jid) -> Option<NodeId> {
+    pub fn shown_at(&self, jid: &Jid) -> Option<NodeId> {
         let entries = self.cluster.find(&jid.bare());
         let shown = entries.iter().find(|e| e.jid == *jid && e.presence != cluster::Presence::None);
         shown.map(|entry| entry.session.node)
@@ -343,6 +364,15 @@ impl Router {
         let entry = entries.iter().find(|e| e.jid == *jid)?;
         self.sessions.find(entry.session)
     }
+}
+
+/// Routes a stanza for a sender who waits until it is saved, passed on or refused.
+async fn until_handled<F: Future<Output = Handled>>(
+    route: impl FnOnce(Sender) -> F,
+) -> Result<(), StanzaError> {
+    let (refuses, mut refusal) = mpsc::channel(1);
+    route(Sender::Operator(refuses)).await;
+    refusal.recv().await.map_or(Ok(()), Err)
 }
 
 /// What a store's failure means to the sender: try again later (delivery: saved-first).

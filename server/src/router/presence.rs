@@ -27,6 +27,10 @@ impl Router {
                 self.put_everywhere(&mut addressed, &delivery, |_| true, Audience::NotBlocking);
             }
             Type::None | Type::Unavailable => self.to_available(&to.bare(), routed.stanza),
+            // A subscription request leaves from the bare address, and so its error comes back to that.
+            Type::Error if self.is_from_remote(&routed.stanza) => {
+                self.to_available(&to.bare(), routed.stanza)
+            }
             _ => {}
         }
         Handled::Now

@@ -47,8 +47,18 @@ impl PresenceBroadcast<'_> {
         }
     }
 
-    /// To those of this node. The others are added to `elsewhere`.
+    /// To a contact on another server, or at a component.
+    pub fn to_remote(&self, to: &BareJid, router: &Router) {
+        if self.own.is_none_or(|own| !own.blocks(&to.jid())) {
+            router.notify_remote(Stanza { to: Some(to.jid()), ..self.stanza.clone() });
+        }
+    }
+
+    /// To those of this node, or by the account's route. Sessions of other nodes are added to `elsewhere`.
     fn to_local_account(&self, to: &BareJid, router: &Router, elsewhere: &mut RemoteSessions) {
+        if to.domain() != self.from.domain() && !router.is_served(to.domain()) {
+            return self.to_remote(to, router);
+        }
         let entries = router.cluster.find(to);
         let mut shared: Option<Arc<Delivery>> = None;
         for entry in entries.iter().filter(|entry| entry.presence != Presence::None) {
@@ -134,10 +144,14 @@ impl Router {
         showing.all_to_others(elsewhere, self);
     }
 
-    /// As `broadcast`, to the sessions of other nodes only.
+    /// As `broadcast`, to other nodes and other servers only.
     pub(super) fn broadcast_to_peers(&self, stanza: &Stanza, session: &Session, info: &AccountInfo) {
         let _fence = self.peers.fence.hold();
         let showing = PresenceBroadcast { stanza, from: &session.jid, own: Some(info), time: self.now() };
+        let viewers = info.contacts().iter().filter(|contact| contact.subscription.from());
+        viewers
+            .filter(|contact| !self.is_served(contact.jid.domain()))
+            .for_each(|contact| showing.to_remote(&contact.jid, self));
         for node in self.cluster.nodes().iter().filter(|node| **node != self.node) {
             let mut elsewhere = RemoteSessions::default();
             let to = self.viewers_on(*node, &session.jid, Some(info));
@@ -233,11 +247,20 @@ impl Router {
         viewer_info: &AccountInfo,
     ) -> Put {
         for contact in contacts {
-            if self.show_local_contact(contact, viewer, viewer_info).await == Put::Gone {
+            if !self.is_served(contact.domain()) {
+                self.probe(viewer_info, contact);
+            } else if self.show_local_contact(contact, viewer, viewer_info).await == Put::Gone {
                 return Put::Gone;
             }
         }
         self.show_remote_contacts(contacts, viewer).await
+    }
+
+    /// Asks a contact's server for its presence (section 4.3.1).
+    pub fn probe(&self, own: &AccountInfo, contact: &BareJid) {
+        if !own.blocks(&contact.jid()) {
+            self.notify_remote(Stanza::presence(Type::Probe).with_from(own.jid.jid()).with_to(contact.jid()));
+        }
     }
 
     /// As far as they are on other nodes.

@@ -77,7 +77,7 @@ impl Router {
         for delivery in
             left.iter().filter(|left| left.saved.is_some() && !left.copy && !left.is_acknowledged())
         {
-            self.modules().offline.iter().for_each(|(_, hook)| hook.on_offline(&delivery.stanza, self));
+            self.modules().offline.iter().for_each(|(_, hook)| hook.on_offline(delivery, self));
         }
     }
 

@@ -10,7 +10,7 @@ use tokio::sync::{Notify, oneshot};
 
 use super::transfer::SessionSnapshot;
 use super::{Delivery, Session};
-use crate::c2s::socket::Socket;
+use crate::streams::socket::Socket;
 
 #[derive(Default)]
 pub struct SessionControl {

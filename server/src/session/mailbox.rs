@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use tokio::sync::Notify;
-use xmpp_core::Kind;
+use xmpp_core::{Kind, Type};
 
 use super::{BEHIND_BACKLOG, Backlog, Delivery, End, Full, LiveBuffer, REMEMBERED_IDS, Session, State};
 use crate::storage::MessageId;
@@ -65,7 +65,10 @@ impl Session {
         if delivery.saved.is_some_and(|id| state.was_given(id)) {
             return Put::Put;
         }
-        if delivery.stanza.kind != Kind::Message {
+        // No backlog has groupchat or headlines, so that they overtake nothing of their kind.
+        if delivery.stanza.kind != Kind::Message
+            || matches!(delivery.stanza.type_, Type::Groupchat | Type::Headline)
+        {
             return self.queue(state, delivery);
         }
         let (live, again) = match &mut state.backlog {

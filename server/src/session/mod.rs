@@ -119,6 +119,8 @@ pub enum End {
     Slow(Full),
     /// The client broke the protocol; the stream was told.
     Failed,
+    /// Its domain is no longer served.
+    HostGone,
     /// The server stops.
     Shutdown,
 }

@@ -1,6 +1,6 @@
 //! A cache that nodes share. It may be away, slow, emptied, replaced or restored from an old copy at any moment;
 //! what must follow from that for what is kept in it is the affair of those who use it (`accounts/shared.rs`,
-//! `c2s/admission/shared.rs`). Nothing is lost with it.
+//! `streams/admission/shared.rs`). Nothing is lost with it.
 
 use std::time::Duration;
 

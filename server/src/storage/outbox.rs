@@ -98,7 +98,8 @@ impl AccountEvent {
             Write::RemoveAccount { jid } => (AccountChange::Removed, jid, None),
             _ => return None,
         };
-        Some(AccountEvent { change, account: account.clone(), time: now, reason })
+        let is_a_users = account.domain() != cluster::RESERVED_DOMAIN;
+        is_a_users.then(|| AccountEvent { change, account: account.clone(), time: now, reason })
     }
 }
 

@@ -47,6 +47,14 @@ words! {
         // c2s
         WriteTimeoutSeconds = "write_timeout_seconds",
         PingTimeoutSeconds = "ping_timeout_seconds",
+        // s2s
+        WaitingMessages = "waiting_messages",
+        UnsavedStanzas = "unsaved_stanzas",
+        UnsavedBytes = "unsaved_bytes",
+        NewDomainsPerHour = "new_domains_per_hour",
+        Pairs = "pairs",
+        Streams = "streams",
+        Connecting = "connecting",
         // storage
         WaitingWrites = "waiting_writes",
         WaitingBytes = "waiting_bytes",

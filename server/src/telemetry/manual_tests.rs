@@ -14,7 +14,7 @@ use crate::testing::in_checkout;
 const NAMED_VALUES: usize = 8;
 
 /// What begins so is told under this heading; the rest under the last.
-const HEADINGS: [(&str, &[&str]); 5] = [
+const HEADINGS: [(&str, &[&str]); 6] = [
     ("The process", &["process_", "meerkat_build_", "meerkat_certificate_", "meerkat_spans_"]),
     ("The cluster", &["meerkat_cluster_"]),
     ("The event stream", &["meerkat_events_", "meerkat_outbox_"]),
@@ -29,6 +29,7 @@ const HEADINGS: [(&str, &[&str]); 5] = [
             "meerkat_upload_",
         ],
     ),
+    ("Other servers and components", &["meerkat_s2s_"]),
     ("Clients", &[""]),
 ];
 

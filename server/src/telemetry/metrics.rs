@@ -21,6 +21,7 @@ use super::instruments::{Counter, Gauge, Histogram, Per};
 use super::labels::{Login, Queue, SessionState, StoreFailure};
 use super::page::{self, Page};
 use super::plugins::Plugins;
+use super::remote::RemoteMetrics;
 use super::{otlp, process};
 use crate::config::Mechanism;
 use crate::storage::cache::{CacheAction, CacheOutcome};
@@ -65,6 +66,7 @@ pub struct Metrics {
     pub events: Arc<EventMetrics>,
     /// Of the cluster.
     pub cluster: ClusterMetrics,
+    pub remote: RemoteMetrics,
     pub spans_exported: Counter,
     pub spans_lost: Counter,
     /// When each certificate expires, in seconds since 1970, by its file.
@@ -100,6 +102,7 @@ impl Default for Metrics {
             cold_messages: Gauge::default(),
             events: Arc::default(),
             cluster: ClusterMetrics::default(),
+            remote: RemoteMetrics::default(),
             spans_exported: Counter::default(),
             spans_lost: Counter::default(),
             certificate_expiry: Mutex::default(),
@@ -254,6 +257,7 @@ impl Collector for Metrics {
     fn encode(&self, encoder: DescriptorEncoder) -> fmt::Result {
         let mut page = Page(encoder);
         self.traffic(&mut page)?;
+        self.remote.write_metrics(&mut page)?;
         self.store(&mut page)?;
         self.cold_archive(&mut page)?;
         self.events.write_metrics(&mut page)?;

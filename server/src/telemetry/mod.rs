@@ -21,4 +21,5 @@ pub mod otlp;
 mod page;
 pub mod plugins;
 mod process;
+pub mod remote;
 pub mod traces;

@@ -49,12 +49,20 @@ pub struct PairFiles {
 impl PairFiles {
     /// Reads both and checks that they belong together. An expired certificate is accepted.
     pub fn load(&self, provider: &CryptoProvider) -> Result<Certificate, CertificateError> {
-        let chain = read(&self.certificate)
-            .and_then(|pem| parse_chain(&pem))
-            .map_err(|fault| self.certificate_error(fault))?;
+        self.parse(read(&self.certificate), read(&self.key), provider)
+    }
+
+    /// As `load`, with the contents of both files in hand.
+    pub fn parse(
+        &self,
+        chain: Result<Vec<u8>, CertificateFault>,
+        key: Result<Vec<u8>, CertificateFault>,
+        provider: &CryptoProvider,
+    ) -> Result<Certificate, CertificateError> {
+        let chain = chain.and_then(|pem| parse_chain(&pem)).map_err(|fault| self.certificate_error(fault))?;
         let parsed = chain.first().ok_or(CertificateFault::NoCertificate).and_then(Parsed::new);
         let parsed = parsed.map_err(|fault| self.certificate_error(fault))?;
-        let key = read(&self.key).and_then(|pem| parse_key(&pem)).map_err(|fault| self.key_error(fault))?;
+        let key = key.and_then(|pem| parse_key(&pem)).map_err(|fault| self.key_error(fault))?;
         let key = provider
             .key_provider
             .load_private_key(key)
@@ -139,7 +147,7 @@ impl Parsed {
     }
 }
 
-fn names(certificate: &X509Certificate<'_>) -> Vec<String> {
+pub(super) fn names(certificate: &X509Certificate<'_>) -> Vec<String> {
     let Ok(Some(extension)) = certificate.subject_alternative_name() else { return Vec::new() };
     let names = extension.value.general_names.iter();
     names

@@ -33,7 +33,7 @@ pub struct Identity {
 /// What all identities have in common; it does not change while the server runs.
 pub struct Maker {
     pub provider: Arc<CryptoProvider>,
-    versions: &'static [&'static SupportedProtocolVersion],
+    pub versions: &'static [&'static SupportedProtocolVersion],
     /// What ticket keys follow from. `None`: no tickets.
     ticket_secret: Option<[u8; 32]>,
 }

@@ -1,17 +1,20 @@
-//! TLS for client connections: certificates, handshakes, resumption, and what SASL binds to.
+//! TLS for clients and other servers: certificates, handshakes, resumption, and what SASL binds to.
 //!
 //! [`Tls`] is the handle that all listeners share. Certificates are swapped under it while it is used; a handshake
 //! that has begun keeps the one it began with.
 
 mod accept;
+mod any_certificate;
 mod certificate;
 mod choice;
 mod error;
 mod examine;
+mod remote;
 mod self_signed;
 #[cfg(test)]
 mod tests;
 mod tickets;
+mod trust;
 mod watch;
 
 use std::path::{Path, PathBuf};
@@ -23,8 +26,11 @@ use parking_lot::Mutex;
 use tokio::sync::Notify;
 
 pub use accept::Accepted;
+pub use any_certificate::AnyCertificate;
+pub use choice::ascii;
 pub use error::{AcceptError, CertificateError, CertificateFault};
 pub use examine::{examine, system_roots};
+pub use trust::{Distrust, PeerCertificate, Trust, read_roots};
 
 use crate::config::{self, Domain};
 use choice::{Choice, Maker};
@@ -54,6 +60,36 @@ pub struct CertificateStatus {
     /// Seconds since 1970.
     pub expires: i64,
     pub self_signed: bool,
+}
+
+/// The certificate of a domain that was added at run time.
+#[derive(Clone)]
+pub struct StoredIdentity {
+    domain: String,
+    identity: Arc<choice::Identity>,
+}
+
+impl StoredIdentity {
+    pub fn status(&self) -> CertificateStatus {
+        CertificateStatus::of(&self.identity.certificate, false)
+    }
+
+    /// Does the certificate have the name of its domain?
+    pub fn is_for_its_domain(&self) -> bool {
+        Choice::new(vec![(self.identity.clone(), Vec::new())], &[])
+            .is_some_and(|choice| choice.serves(&self.domain))
+    }
+}
+
+impl CertificateStatus {
+    fn of(certificate: &certificate::Certificate, self_signed: bool) -> CertificateStatus {
+        CertificateStatus {
+            file: certificate.file.clone(),
+            names: certificate.names.clone(),
+            expires: certificate.valid.1,
+            self_signed,
+        }
+    }
 }
 
 impl Tls {
@@ -111,15 +147,33 @@ impl Tls {
     pub fn certificates(&self) -> Vec<CertificateStatus> {
         let self_signed = self.watched.lock().is_self_signed();
         let choice = self.choice.load();
-        let certificates = choice.identities.iter().map(|identity| &identity.certificate);
-        certificates
-            .map(|certificate| CertificateStatus {
-                file: certificate.file.clone(),
-                names: certificate.names.clone(),
-                expires: certificate.valid.1,
-                self_signed,
-            })
+        // The server's own stands first, before those of the store.
+        let identities = choice.identities.iter().enumerate();
+        identities
+            .map(|(at, identity)| CertificateStatus::of(&identity.certificate, self_signed && at == 0))
             .collect()
+    }
+
+    /// Checks a chain and its key, both PEM.
+    pub fn parse_identity(
+        &self,
+        domain: &str,
+        chain: &str,
+        key: &[u8],
+    ) -> Result<StoredIdentity, CertificateError> {
+        let named = |part| PathBuf::from(format!("the {part} of {domain}"));
+        let files = certificate::PairFiles {
+            certificate: named("certificate"),
+            key: named("key"),
+            table: "domain".into(),
+        };
+        let certificate = files.parse(Ok(chain.into()), Ok(key.into()), &self.maker.provider)?;
+        Ok(StoredIdentity { domain: domain.to_owned(), identity: Arc::new(self.maker.identity(certificate)) })
+    }
+
+    /// These are in force from the next reload on.
+    pub fn set_stored(&self, stored: Vec<StoredIdentity>) {
+        self.watched.lock().stored = stored;
     }
 
     /// Files can be slow: this is off the reactor.

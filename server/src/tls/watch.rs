@@ -9,7 +9,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 use super::certificate::PairFiles;
 use super::choice::{Choice, Identity, Maker};
 use super::error::CertificateError;
-use super::self_signed;
+use super::{StoredIdentity, self_signed};
 use crate::config::{self, Domain};
 
 /// After a renewal that failed: there are days left, and a line in the log for each try.
@@ -29,6 +29,8 @@ pub struct Watched {
     hosts: Vec<String>,
     data_dir: PathBuf,
     pairs: Vec<Pair>,
+    /// Those of domains that were added at run time.
+    pub stored: Vec<StoredIdentity>,
     self_signed: bool,
     /// When the server's own certificate may be renewed, after that failed.
     renew_after: u64,
@@ -73,6 +75,7 @@ impl Watched {
             hosts: hosts.iter().map(|host| host.as_str().to_owned()).collect(),
             data_dir: data_dir.to_owned(),
             pairs: Vec::new(),
+            stored: before.map(|before| before.stored.clone()).unwrap_or_default(),
             self_signed: settings.certificates.is_empty(),
             renew_after: 0,
             watch_seconds: settings.watch_seconds,
@@ -161,7 +164,8 @@ impl Watched {
     pub fn choice(&self) -> Option<Choice> {
         let pairs = self.pairs.iter();
         let good = pairs.filter_map(|pair| Some((pair.identity.clone()?, pair.hosts.clone())));
-        Choice::new(good.collect(), &self.hosts)
+        let stored = self.stored.iter().map(|stored| (stored.identity.clone(), vec![stored.domain.clone()]));
+        Choice::new(good.chain(stored).collect(), &self.hosts)
     }
 
     pub fn is_self_signed(&self) -> bool {

@@ -26,6 +26,10 @@ hosts = ["{domain}"]
 certificate = "{certificate}"
 key = "{key}"
 
+[listen]
+s2s = []
+component = []
+
 [[listen.c2s]]
 ip = "{address}"
 port = {starttls}

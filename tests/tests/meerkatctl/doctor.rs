@@ -64,8 +64,9 @@ fn certificate(folder: &Path, name: &str, host: &str, years: (i32, i32)) -> (Pat
 #[test]
 fn all_is_well() {
     let mut server = Server::absent();
-    let (starttls, direct) = (free_port(), free_port());
+    let (starttls, direct, s2s) = (free_port(), free_port(), free_port());
     let names = NameServer::start(&[
+        format!("_xmpp-server._tcp.example.test. 60 IN SRV 0 5 {s2s} xmpp.example.test."),
         format!("_xmpp-client._tcp.example.test. 60 IN SRV 0 5 {starttls} xmpp.example.test."),
         format!("_xmpps-client._tcp.example.test. 60 IN SRV 0 5 {direct} xmpp.example.test."),
         "xmpp.example.test. 60 IN A 127.0.0.1".to_owned(),
@@ -83,6 +84,7 @@ fn all_is_well() {
         ("MEERKAT__LISTEN__C2S__0__PORT", text(&starttls)),
         ("MEERKAT__LISTEN__C2S__0__TLS", "starttls".to_owned()),
         ("MEERKAT__LISTEN__C2S__1__PORT", text(&direct)),
+        ("MEERKAT__LISTEN__S2S__0__PORT", text(&s2s)),
         ("MEERKAT__LIMITS__CONNECTIONS", "100".to_owned()),
         ("MEERKAT__LIMITS__CONNECTIONS_PER_ADDRESS", "50".to_owned()),
         ("MEERKAT__TLS__CERTIFICATES__0__CERTIFICATE", text(&certificate.display())),
@@ -200,7 +202,8 @@ fn much_is_wrong() {
         "dns lost.test",
         "failed clients are sent to nowhere.test:5222, and nowhere.test has no address",
     );
-    expect(&report, "dns lost.test", "warning other servers are sent to xmpp.test:5269");
+    expect(&report, "dns lost.test", "ok other servers are sent to xmpp.test:5269");
+    expect(&report, "dns absent.test", "warning no other server finds it");
     expect(&report, "dns absent.test", "failed no client finds it: no SRV record, and no address");
     expect(&report, "certificate", "expired.crt (denied.test) has expired");
     expect(&report, "certificate", "failed tls.certificates[1].key: ");

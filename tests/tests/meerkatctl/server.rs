@@ -76,6 +76,9 @@ impl Server {
             ("MEERKAT__LISTEN__HTTP__0__PORT", "0"),
             ("MEERKAT__LISTEN__HTTP__1__PORT", "0"),
             ("MEERKAT__LISTEN__METRICS__0__PORT", "0"),
+            ("MEERKAT__LISTEN__S2S__0__PORT", "0"),
+            ("MEERKAT__LISTEN__S2S__1__PORT", "0"),
+            ("MEERKAT__LISTEN__COMPONENT__0__PORT", "0"),
             ("MEERKAT__AUTH__SCRAM_ITERATIONS", "4096"),
         ];
         command.envs(usual).envs(variables.iter().copied());

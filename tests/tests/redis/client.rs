@@ -6,7 +6,7 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;
 use meerkat_tests::actor::Connection;
 use meerkat_tests::xml::{Heard, Node, STREAM};
-use server::c2s::memory_socket::MemorySocket;
+use server::streams::memory_socket::MemorySocket;
 
 const SASL: &str = "urn:ietf:params:xml:ns:xmpp-sasl";
 const BIND: &str = "urn:ietf:params:xml:ns:xmpp-bind";

@@ -6,9 +6,9 @@ use std::time::Duration;
 
 use meerkat_tests::postgres::PostgresServer;
 use meerkat_tests::redis::RedisServer;
-use server::c2s::memory_socket::pair;
 use server::config::{Config, Limit, MainStore, Secret, TlsMode};
 use server::node::Node;
+use server::streams::memory_socket::pair;
 use tempfile::TempDir;
 use xmpp_core::BareJid;
 

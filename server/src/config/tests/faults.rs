@@ -196,16 +196,8 @@ fn values_that_are_malformed() {
 fn what_is_not_built_yet_is_said_so() {
     let toml = "[modules.push]
 url = \"x\"
-[[listen.s2s]]
-port = 5269
 ";
-    assert_eq!(
-        complaints(toml, &[]),
-        [
-            "m.toml:1: modules.push: not supported by this version",
-            "m.toml:3: listen.s2s: not supported by this version",
-        ]
-    );
+    assert_eq!(complaints(toml, &[]), ["m.toml:1: modules.push: not supported by this version",]);
 }
 
 #[test]

@@ -91,6 +91,8 @@ fn the_resolved_form_is_the_same_configuration() {
     config.storage.postgres.url = Some(Secret::new("postgres://meerkat@localhost/meerkat"));
     config.storage.redis.password = None;
     config.storage.s3.secret_key = Some(Secret::new("***"));
+    config.tls.seal_key = Some(Secret::new("***"));
+    config.component.0[0].secret = Secret::new("***");
     assert_eq!(read(&resolved_toml(&config)), Ok(config.clone()));
     config.listen.metrics.0.clear();
     config.domain.0.clear();

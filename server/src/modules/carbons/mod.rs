@@ -14,8 +14,8 @@ use smallvec::SmallVec;
 use xmpp_core::{Jid, Payload, Stanza, StanzaError, ns};
 
 use crate::module_registry::{Module, RegistryBuilder, Scope};
-use crate::router::Router;
 use crate::router::hooks::{Answer, AnswerIq, Delivered, Iq, IqResult, OnDelivered};
+use crate::router::{Router, forwarded};
 use crate::session::{Delivery, Session, Wants};
 use eligible::{is_eligible, is_room_private};
 
@@ -169,17 +169,7 @@ fn wrapped(direction: Direction, stanza: &Stanza) -> Payload {
         Direction::Sent => "sent",
         Direction::Received => "received",
     };
-    let mut xml = Vec::with_capacity(stanza.payload.len_bytes() + 400);
-    xml.extend_from_slice(b"<");
-    xml.extend_from_slice(name.as_bytes());
-    xml.extend_from_slice(b" xmlns='urn:xmpp:carbons:2'><forwarded xmlns='urn:xmpp:forward:0'>");
-    stanza.write_in(ns::CLIENT, &mut xml);
-    xml.extend_from_slice(b"</forwarded></");
-    xml.extend_from_slice(name.as_bytes());
-    xml.extend_from_slice(b">");
-    let mut payload = Payload::empty();
-    payload.push_raw(&xml);
-    payload
+    forwarded::wrap(name, ns::CARBONS, stanza)
 }
 
 #[cfg(test)]

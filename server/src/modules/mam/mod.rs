@@ -4,6 +4,7 @@
 mod page;
 mod preferences;
 mod query;
+mod resent;
 mod retries;
 
 use std::sync::Arc;
@@ -20,17 +21,19 @@ use crate::router::hooks::{
 use crate::router::storable::is_archived;
 use crate::router::{Router, stanza_error};
 use crate::storage::archive::{End, Filter, RemoteJidHash};
+use resent::Resent;
 use retries::Retries;
 use xmpp_core::Element;
 
 pub struct Mam {
     live: Arc<ArcSwap<Config>>,
     retries: Retries,
+    resent: Resent,
 }
 
 impl Mam {
     pub fn new(live: Arc<ArcSwap<Config>>) -> Mam {
-        Mam { live, retries: Retries::default() }
+        Mam { live, retries: Retries::default(), resent: Resent::default() }
     }
 
     fn keeps(&self, account: &AccountInfo, peer: &Jid) -> bool {
@@ -70,7 +73,11 @@ impl OnSent for Mam {
 }
 
 impl OnReceived for Mam {
-    fn on_received<'a>(&'a self, routed: &'a mut RoutedStanza, _: &'a Arc<Router>) -> Answer<'a, Verdict> {
+    fn on_received<'a>(
+        &'a self,
+        routed: &'a mut RoutedStanza,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, Verdict> {
         let recipient = routed.recipient.clone().filter(|_| is_archived(&routed.stanza));
         if let Some((recipient, from)) = recipient.zip(routed.stanza.from.clone())
             && self.keeps(&recipient, &from)
@@ -78,6 +85,8 @@ impl OnReceived for Mam {
             let owner = routed.owner(recipient.number);
             // From an account to itself: one entry, with itself (delivery: message-to-self).
             (owner.role.archived, owner.peer) = (true, RemoteJidHash::of(&from.bare()));
+            let owner = *owner;
+            return self.resent.check(routed, owner, router);
         }
         Answer::Now(Verdict::Pass)
     }

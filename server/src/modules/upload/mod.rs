@@ -10,7 +10,7 @@ use xmpp_core::date::format_utc;
 use xmpp_core::{BareJid, Condition, Element, ErrorType, StanzaError, ns};
 
 use crate::config::Config;
-use crate::module_registry::{Identity, Module, RegistryBuilder, info};
+use crate::module_registry::{Identity, Module, RegistryBuilder, Service, info};
 use crate::router::hooks::{Answer, AnswerIq, Iq, IqResult, Target};
 use crate::router::{Router, stanza_error};
 use crate::telemetry::bound::Bound;
@@ -32,7 +32,8 @@ impl Module for Upload {
 
     fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
         let answered = [ns::DISCO_INFO, ns::DISCO_ITEMS, ns::UPLOAD];
-        host.service("upload", NAME, answered.map(|ns| (ns, self.clone() as Arc<dyn AnswerIq>)));
+        let iq = answered.map(|ns| (ns, self.clone() as Arc<dyn AnswerIq>)).into();
+        host.service("upload", Service { name: NAME, stanzas: None, iq });
     }
 }
 

@@ -5,7 +5,7 @@ use std::time::Duration;
 use xmpp_core::xml::{Frame, Limits, Scanner};
 use xmpp_core::{Kind, Stanza, ns};
 
-use crate::c2s::memory_socket::MemorySocket;
+use crate::streams::memory_socket::MemorySocket;
 
 pub type Stanzas = Vec<String>;
 

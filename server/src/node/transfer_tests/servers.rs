@@ -15,7 +15,6 @@ use xmpp_core::sasl::{ScramHash, ScramSecret};
 
 use super::client::{Client, Stanzas};
 use super::{bare, pause};
-use crate::c2s::memory_socket::pair;
 use crate::clock::Clock;
 use crate::config::{Config, TlsMode};
 use crate::membership::on_server_runtime;
@@ -23,6 +22,7 @@ use crate::node::{ClusterParts, Node};
 use crate::plugins::memory::Memory;
 use crate::router::peers::PeerReceiver;
 use crate::storage::{RosterItem, Store, Subscription, Users, Write};
+use crate::streams::memory_socket::pair;
 use crate::telemetry::metrics::Metrics;
 
 const HEADER: &str = "<stream:stream xmlns='jabber:client' xmlns:stream='http://etherx.jabber.org/streams' to='localhost' version='1.0'>";

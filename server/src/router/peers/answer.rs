@@ -64,6 +64,12 @@ impl Router {
                     }
                 }
             }
+            PeerRequest::Command(command) => {
+                let Some(handler) = self.peers.commands.get().and_then(std::sync::Weak::upgrade) else {
+                    return PeerReply::Failed;
+                };
+                return handler.handle(command).await.map_or(PeerReply::Failed, PeerReply::Command);
+            }
             PeerRequest::Readiness => return PeerReply::Readiness(self.readiness()),
             PeerRequest::DescribeSessions { sessions } => {
                 return PeerReply::Described(self.described(&sessions));

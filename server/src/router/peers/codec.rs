@@ -8,6 +8,7 @@
 //! L number     F number jid
 //! U owner step payload            A number ask               T number told
 //! K number delivery*              O number delivery          Y number
+//! R jid delivery     W jid signal     E jid event     I stanza          (from version 3 on)
 //! ```
 //! A stanza is sealed (`Stanza::seal`), with its length before it in four bytes: what the node it came to has
 //! read and checked is not read again.
@@ -20,6 +21,7 @@ use xmpp_core::{BareJid, Jid, Stanza};
 use super::request_codec::{put_reply, put_request, reply, request};
 use super::snapshot_codec::{deliveries, delivery, put_deliveries, put_delivery};
 use super::{Audience, Number, PeerMessage, RemoteDelivery, Step};
+use crate::router::routes::{RouteEvent, Signal};
 use crate::storage::{AccountNumber, MessageId, RosterVersion};
 
 impl PeerMessage {
@@ -96,6 +98,25 @@ impl PeerMessage {
                 out.push(b'Y');
                 put_number(&mut out, *session);
             }
+            PeerMessage::Routed { address, delivery } => {
+                out.push(b'R');
+                put_text(&mut out, address.as_str());
+                put_delivery(&mut out, delivery);
+            }
+            PeerMessage::RouteSignal { address, signal } => {
+                out.push(b'W');
+                put_text(&mut out, address.as_str());
+                out.push(*signal as u8);
+            }
+            PeerMessage::RouteEvent { address, event } => {
+                out.push(b'E');
+                put_text(&mut out, address.as_str());
+                out.push(*event as u8);
+            }
+            PeerMessage::IqAnswer { stanza } => {
+                out.push(b'I');
+                put_stanza(&mut out, stanza);
+            }
             PeerMessage::Request { number, request: ask } => {
                 out.push(b'A');
                 put_number(&mut out, *number);
@@ -142,6 +163,10 @@ impl PeerMessage {
             b'K' => PeerMessage::TransferPart { session: reader.number()?, part: deliveries(&mut reader)? },
             b'O' => PeerMessage::Forwarded { session: reader.number()?, delivery: delivery(&mut reader)? },
             b'Y' => PeerMessage::ForwardingDone { session: reader.number()? },
+            b'R' => PeerMessage::Routed { address: reader.jid()?, delivery: delivery(&mut reader)? },
+            b'W' => PeerMessage::RouteSignal { address: reader.jid()?, signal: signal(reader.byte()?)? },
+            b'E' => PeerMessage::RouteEvent { address: reader.jid()?, event: route_event(reader.byte()?)? },
+            b'I' => PeerMessage::IqAnswer { stanza: stanza(&mut reader)? },
             b'A' => PeerMessage::Request { number: reader.number()?, request: request(&mut reader)? },
             b'T' => PeerMessage::Reply { number: reader.number()?, reply: reply(&mut reader)? },
             _ => return Err(Malformed),
@@ -247,6 +272,18 @@ pub(super) fn message_id(reader: &mut Reader) -> Result<MessageId, Malformed> {
 
 pub(super) fn account(reader: &mut Reader) -> Result<AccountNumber, Malformed> {
     Ok(AccountNumber(reader.number()?))
+}
+
+fn signal(byte: u8) -> Result<Signal, Malformed> {
+    [Signal::Recheck, Signal::Retry, Signal::Resync]
+        .into_iter()
+        .find(|signal| *signal as u8 == byte)
+        .ok_or(Malformed)
+}
+
+fn route_event(byte: u8) -> Result<RouteEvent, Malformed> {
+    let all = [RouteEvent::Opened, RouteEvent::Reopened, RouteEvent::Lost];
+    all.into_iter().find(|event| *event as u8 == byte).ok_or(Malformed)
 }
 
 fn audience_byte(only: Audience) -> u8 {

@@ -54,6 +54,7 @@ use cluster::{NodeId, SessionId};
 use xmpp_core::{BareJid, Jid, Payload, Stanza};
 
 use crate::router::block_visibility::VisibilityChange;
+use crate::router::routes::{RouteEvent, Signal};
 use crate::session::transfer::SessionSnapshot;
 use crate::session::{Delivery, End};
 use crate::storage::{AccountNumber, MessageId, Millis, RosterVersion};
@@ -61,6 +62,7 @@ use crate::storage::{AccountNumber, MessageId, Millis, RosterVersion};
 pub(super) use missed_pushes::MissedPushes;
 pub use readiness::{Drain, DrainState, Readiness};
 pub use receive::PeerReceiver;
+pub use requests::CommandHandler;
 pub(super) use requests::PeerInvalidation;
 pub use send::{RemoteSessions, SessionLocation};
 pub use session_details::{Described, Ended, RemoteDetails, SLICE, SessionDetails};
@@ -120,6 +122,23 @@ pub enum PeerMessage {
     /// Nothing more is passed on to it.
     ForwardingDone {
         session: Number,
+    },
+    /// A stanza for the route of this address. This one and the next three are of version 3.
+    Routed {
+        address: Jid,
+        delivery: Arc<Delivery>,
+    },
+    RouteSignal {
+        address: Jid,
+        signal: Signal,
+    },
+    RouteEvent {
+        address: Jid,
+        event: RouteEvent,
+    },
+    /// The answer to an IQ that the node itself has sent.
+    IqAnswer {
+        stanza: Stanza,
     },
     /// A question, which is answered by `Reply` with the same number.
     Request {
@@ -219,6 +238,8 @@ pub enum PeerRequest {
     DescribeSessions { sessions: Vec<Number> },
     /// Does it take clients, and hear a leader?
     Readiness,
+    /// A part of an operator's command, for the node's `CommandHandler`; of version 3.
+    Command(String),
 }
 
 #[derive(Debug)]
@@ -232,6 +253,7 @@ pub enum PeerReply {
     /// Those of the sessions that are there.
     Described(Vec<SessionDetails>),
     Readiness(Readiness),
+    Command(String),
     /// The question could not be read, or not be answered.
     Failed,
 }

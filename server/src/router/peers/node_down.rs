@@ -72,7 +72,12 @@ impl Router {
                 "the end of a node's sessions was told"
             );
         }
-        self.recheck_backlogs().await;
+        let hooks = async {
+            for (_, hook) in &self.modules().session {
+                hook.on_node_down(&gone, &self).get().await;
+            }
+        };
+        tokio::join!(hooks, self.recheck_backlogs());
     }
 
     /// Sessions here see these go, unless they are there again.

@@ -104,8 +104,11 @@ impl Router {
         // Changes that were pushed to others meanwhile.
         self.send_missed_pushes(std::slice::from_ref(session));
         // Those elsewhere to whom it directed presence saw it go.
-        session
-            .forget_directed(|to| to.is_full() && !matches!(self.locate_jid(to), SessionLocation::Local(_)));
+        session.forget_directed(|to| {
+            to.is_full()
+                && self.is_served(to.domain())
+                && !matches!(self.locate_jid(to), SessionLocation::Local(_))
+        });
         let Some(info) = session.info.load_full() else { return };
         {
             let _turn = session.presence_lock.lock();

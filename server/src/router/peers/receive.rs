@@ -110,6 +110,15 @@ impl MessageReceiver for PeerReceiver {
                     router.finish_transfer_in(&session, false);
                 }
             }
+            PeerMessage::Routed { address, mut delivery } => {
+                resume_trace(&router, &mut delivery);
+                if let Err(error) = router.receive_routed(&address, &delivery) {
+                    self.spawn_bounded(async move { router.bounce_unsaved(&delivery, &error).await });
+                }
+            }
+            PeerMessage::RouteSignal { address, signal } => router.receive_signal(&address, signal),
+            PeerMessage::RouteEvent { address, event } => router.receive_route_event(&address, event),
+            PeerMessage::IqAnswer { stanza } => router.server_iqs.answer(&stanza),
             PeerMessage::Request { number, request: ask } => self.answer(&router, from, number, ask),
             PeerMessage::Reply { number, reply: told } => router.peers.requests.answer(from, number, told),
         }
@@ -251,7 +260,7 @@ impl PeerReceiver {
                 router.session_numbered(*number).filter(|s| is_for(s, &delivery.stanza, only))
             {
                 if delivery.stanza.kind == Kind::Presence {
-                    router.peers.presence.record_directed(&session, &delivery.stanza, from);
+                    router.record_presence(&session, &delivery.stanza, from);
                 }
                 is_given |= session.put(delivery.clone()) == Put::Put;
             }

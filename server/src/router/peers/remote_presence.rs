@@ -348,7 +348,10 @@ impl Router {
         stanza: &Stanza,
         to: &[Number],
     ) -> bool {
-        let Some(jid) = stanza.from.as_ref().filter(|jid| jid.is_full()) else { return true };
+        let Some(jid) = stanza.from.as_ref().filter(|jid| jid.is_full() && self.is_served(jid.domain()))
+        else {
+            return true;
+        };
         match stanza.type_ {
             Type::None | Type::Unavailable if self.peers.valid_boots.is_of_earlier_boot(from, boot) => false,
             Type::Unavailable => {

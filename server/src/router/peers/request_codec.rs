@@ -80,6 +80,10 @@ pub(super) fn put_request(out: &mut Vec<u8>, ask: &PeerRequest) {
             out.push(end_byte(*why));
             put_option(out, reason.as_ref(), |out, reason| put_text(out, reason));
         }
+        PeerRequest::Command(command) => {
+            out.push(b'X');
+            put_text(out, command);
+        }
         PeerRequest::Readiness => out.push(b'A'),
         PeerRequest::DescribeSessions { sessions } => {
             out.push(b'D');
@@ -123,6 +127,7 @@ pub(super) fn request(reader: &mut Reader) -> Result<PeerRequest, Malformed> {
             why: end(reader.byte()?)?,
             reason: reader.option(Reader::text)?,
         },
+        b'X' => PeerRequest::Command(reader.text()?),
         b'A' => PeerRequest::Readiness,
         b'D' => PeerRequest::DescribeSessions { sessions: numbers(reader)? },
         _ => return Err(Malformed),
@@ -159,6 +164,10 @@ pub(super) fn put_reply(out: &mut Vec<u8>, told: &PeerReply) {
             put_number(out, stanzas.len() as u64);
             stanzas.iter().for_each(|stanza| put_stanza(out, stanza));
         }
+        PeerReply::Command(result) => {
+            out.push(b'X');
+            put_text(out, result);
+        }
         PeerReply::Failed => out.push(b'F'),
     }
 }
@@ -173,6 +182,7 @@ pub(super) fn reply(reader: &mut Reader) -> Result<PeerReply, Malformed> {
         b'E' => PeerReply::MayBeAt(
             (0..reader.count()?).map(|_| Ok(NodeId(reader.small()?))).collect::<Result<_, _>>()?,
         ),
+        b'X' => PeerReply::Command(reader.text()?),
         b'A' => PeerReply::Readiness(read_readiness(reader)?),
         b'K' => {
             PeerReply::Described((0..reader.count()?).map(|_| details(reader)).collect::<Result<_, _>>()?)
@@ -202,7 +212,8 @@ fn end_byte(end: End) -> u8 {
         End::Slow(Full::Stanzas) => b's',
         End::Slow(Full::Bytes) => b'b',
         End::Failed => b'f',
-        End::Shutdown => b'd',
+        // Each node ends the sessions of a domain itself.
+        End::Shutdown | End::HostGone => b'd',
     }
 }
 

@@ -86,7 +86,11 @@ impl Retry<'_> {
                 if is_request { Retry::Refuse } else { Retry::Resend }
             }
             PeerMessage::SendBacklog { .. } => Retry::Recheck,
-            PeerMessage::ForgetDirected { .. } => Retry::Resend,
+            PeerMessage::ForgetDirected { .. }
+            | PeerMessage::Routed { .. }
+            | PeerMessage::RouteSignal { .. }
+            | PeerMessage::RouteEvent { .. }
+            | PeerMessage::IqAnswer { .. } => Retry::Resend,
             PeerMessage::Push { owner, .. } => Retry::Resync(std::slice::from_ref(owner)),
             PeerMessage::Request { request, .. } => match request {
                 PeerRequest::InvalidateAccounts { accounts } | PeerRequest::ResyncAccounts { accounts } => {

@@ -75,9 +75,8 @@ impl Router {
         for entry in entries {
             match self.locate(entry.session) {
                 SessionLocation::Local(session) if is_for(&session) => {
-                    // Should it move, its next node is to know.
-                    if delivery.stanza.kind == Kind::Presence && !self.is_alone() {
-                        self.peers.presence.record_directed(&session, &delivery.stanza, self.node);
+                    if delivery.stanza.kind == Kind::Presence {
+                        self.record_presence(&session, &delivery.stanza, self.node);
                     }
                     session.put(delivery.clone());
                 }

@@ -1,12 +1,12 @@
 //! What this node knows of the others, and what is under way between them.
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock, Weak};
 
 use super::node_down::ValidBoots;
 use super::readiness::DrainState;
 use super::remote_iqs::RemoteIqs;
 use super::remote_presence::RemotePresence;
-use super::requests::PendingRequests;
+use super::requests::{CommandHandler, PendingRequests};
 use super::resync_queue::ResyncQueue;
 use super::retry_queue::RetryQueue;
 use super::send_fence::SendFence;
@@ -16,6 +16,8 @@ use super::session_transfer::IncomingTransfers;
 pub struct PeerState {
     /// Whether this node takes clients.
     pub drain: DrainState,
+    /// Does this node's part of an operator's command.
+    pub commands: OnceLock<Weak<dyn CommandHandler>>,
     /// Requests that await replies.
     pub(super) requests: PendingRequests,
     /// IQs that went to other nodes.

@@ -21,6 +21,8 @@ impl Events for PeerReceiver {
                 }
                 _ => drop(session.end(End::Replaced)),
             }
+        } else {
+            router.lose_route(session);
         }
     }
 
@@ -31,11 +33,14 @@ impl Events for PeerReceiver {
             // Not before this process was up for the first time: these were an earlier one's.
             return router.peers.presence.set_away(router.cluster.this_node().1 != Boot(0));
         }
+        let (claims, gone): (Vec<_>, Vec<_>) =
+            gone.iter().cloned().partition(|gone| cluster::is_claim(&gone.entry.jid));
+        router.take_over_routes(&claims);
         router.peers.requests.node_down(node);
         // At once, so that what shows itself from now on comes behind it.
-        let ends = router.begin_node_down(node, gone);
+        let ends = router.begin_node_down(node, &gone);
         tokio::spawn(router.clone().bounce_iqs_to(node));
-        tokio::spawn(router.handle_node_down(node, gone.to_vec(), ends));
+        tokio::spawn(router.handle_node_down(node, gone, ends));
     }
 
     fn unavailable(&self, jid: &Jid) {

@@ -3,11 +3,12 @@
 use std::sync::Arc;
 
 use cluster::NodeId;
-use xmpp_core::{BareJid, Jid, Kind, Type, ns};
+use xmpp_core::{BareJid, Jid, Kind, StanzaError, Type, ns};
 
 use super::{PeerMessage, RemoteDelivery};
 use crate::router::Router;
 use crate::router::message::unavailable;
+use crate::router::routes::Signal;
 use crate::router::storable::is_queued;
 use crate::session::Delivery;
 
@@ -24,6 +25,20 @@ impl Router {
                     None => self.save_or_bounce(&account, &delivery).await,
                 }
             }
+            // It may have left by that node's stream. The store knows that of a saved one; an answer may come twice.
+            PeerMessage::Routed { address, delivery } if delivery.saved.is_some() => {
+                self.signal_route(&address, Signal::Recheck)
+            }
+            PeerMessage::Routed { delivery, .. }
+                if matches!(delivery.stanza.type_, Type::Result | Type::Error) =>
+            {
+                let _ = self.send_remote(&delivery);
+            }
+            PeerMessage::Routed { delivery, .. } => {
+                let error =
+                    StanzaError::remote_server_timeout().with_text("the node that was to send it is gone");
+                self.bounce_unsaved(&delivery, &error).await;
+            }
             PeerMessage::Message(passed) => {
                 let was_there = passed.given.iter().any(|id| id.node == node);
                 let RemoteDelivery { recipient, saved, given, sent, time, .. } = *passed;
@@ -38,7 +53,7 @@ impl Router {
             PeerMessage::Stanza { stanza, .. }
                 if stanza.kind == Kind::Iq
                     && matches!(stanza.type_, Type::Get | Type::Set)
-                    && self.peers.iqs.give_up(&stanza) =>
+                    && (self.is_from_remote(&stanza) || self.peers.iqs.give_up(&stanza)) =>
             {
                 self.bounce(&stanza, &unavailable()).await;
             }

@@ -45,6 +45,9 @@ pub struct Chat {
     /// Another node of the same cluster, HOST:PORT: the second of each pair is there.
     #[arg(long, value_name = "HOST:PORT")]
     pub across: Option<String>,
+    /// The domain at `--across`, where that is another server.
+    #[arg(long, value_name = "DOMAIN", requires = "across")]
+    pub across_domain: Option<String>,
     /// Where messages are addressed to.
     #[arg(long, value_enum, default_value_t = Address::Bare)]
     pub to: Address,
@@ -55,7 +58,8 @@ pub async fn run(options: &Chat) -> Result<Report> {
     let beat = options.rate.map(interval).transpose()?;
     let mut dialers = vec![dialer(&options.target, options.pairs * 2).await?];
     if let Some(across) = &options.across {
-        dialers.push(dialer(&at(&options.target, across)?, options.pairs * 2).await?);
+        let domain = options.across_domain.as_ref().unwrap_or(&options.target.domain).clone();
+        dialers.push(dialer(&Target { domain, ..at(&options.target, across)? }, options.pairs * 2).await?);
     }
     let (first, every) = (options.target.first, options.acknowledgement.every());
     let sessions = log_in_at(&dialers, &options.target, first, options.pairs * 2, every).await?;

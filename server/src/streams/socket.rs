@@ -9,7 +9,7 @@ use std::task::{Context, Poll};
 use std::time::Duration;
 
 use parking_lot::Mutex;
-use rustls::ServerConnection;
+use rustls::Connection;
 use socket2::SockRef;
 use tokio::io::Interest;
 use tokio::net::TcpStream;
@@ -28,7 +28,7 @@ const LINGER_BYTES: usize = 16 * 1024 * 1024;
 pub enum Socket {
     Plain(TcpStream),
     /// The lock is held for one read or write that does not wait.
-    Tls(TcpStream, Box<Mutex<ServerConnection>>),
+    Tls(TcpStream, Box<Mutex<Connection>>),
     /// In memory, for tests that run in paused time.
     Memory(MemorySocket),
     /// Nothing: it was taken away to begin TLS on it.
@@ -37,7 +37,8 @@ pub enum Socket {
 
 impl Socket {
     /// A connection whose handshake is done.
-    pub fn tls(stream: TcpStream, mut connection: ServerConnection) -> Socket {
+    pub fn tls(stream: TcpStream, connection: impl Into<Connection>) -> Socket {
+        let mut connection = connection.into();
         connection.set_buffer_limit(Some(TLS_BUFFER_BYTES));
         Socket::Tls(stream, Box::new(Mutex::new(connection)))
     }
@@ -212,7 +213,7 @@ fn read_plain(stream: &TcpStream, buffer: &mut [u8]) -> io::Result<usize> {
     last.map_or(read, Ok)
 }
 
-fn read_tls(stream: &TcpStream, connection: &mut ServerConnection, buffer: &mut [u8]) -> io::Result<usize> {
+fn read_tls(stream: &TcpStream, connection: &mut Connection, buffer: &mut [u8]) -> io::Result<usize> {
     loop {
         match connection.reader().read(buffer) {
             Err(e) if e.kind() == io::ErrorKind::WouldBlock => {}
@@ -232,7 +233,7 @@ fn read_tls(stream: &TcpStream, connection: &mut ServerConnection, buffer: &mut 
     }
 }
 
-fn write_tls(stream: &TcpStream, connection: &mut ServerConnection) -> io::Result<()> {
+fn write_tls(stream: &TcpStream, connection: &mut Connection) -> io::Result<()> {
     while connection.wants_write() {
         connection.write_tls(&mut NotWaiting(stream))?;
     }

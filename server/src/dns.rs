@@ -1,0 +1,150 @@
+//! Questions to DNS: SRV records, addresses, and answers that a resolver of this machine has validated.
+
+use std::net::{IpAddr, SocketAddr};
+use std::time::Duration;
+
+use hickory_resolver::TokioResolver;
+use hickory_resolver::config::{ConnectionConfig, NameServerConfig, ResolverConfig};
+pub use hickory_resolver::net::NetError as DnsError;
+use hickory_resolver::net::runtime::TokioRuntimeProvider;
+use hickory_resolver::proto::op::{Message, Query};
+use hickory_resolver::proto::rr::{Name, RData, RecordType};
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::TcpStream;
+
+const PATIENCE: Duration = Duration::from_secs(3);
+/// The absence of a name is remembered no longer: a record that was forgotten is soon added.
+const NEGATIVE_TTL: Duration = Duration::from_secs(10);
+/// A stream asks once and lasts long, and the name server has a cache of its own.
+const CACHED_ANSWERS: u64 = 128;
+
+pub struct Dns {
+    resolver: TokioResolver,
+    /// A name server on this machine. On any longer way somebody could set the AD bit (RFC 4035 section 4.9.3).
+    validator: Option<SocketAddr>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Srv {
+    pub priority: u16,
+    pub weight: u16,
+    /// Empty for the target `.`: the service is not offered (RFC 2782).
+    pub host: String,
+    pub port: u16,
+}
+
+impl Dns {
+    /// Asks these name servers, or else those of this machine.
+    pub fn new(name_servers: &[SocketAddr]) -> Result<Dns, DnsError> {
+        let mut all = name_servers.to_vec();
+        if all.is_empty()
+            && let Ok((system, _)) = hickory_resolver::system_conf::read_system_conf()
+        {
+            all.extend(system.name_servers().iter().map(|server| SocketAddr::new(server.ip, 53)));
+        }
+        Ok(Dns {
+            resolver: resolver(name_servers)?,
+            validator: all.into_iter().find(|server| server.ip().is_loopback()),
+        })
+    }
+
+    pub async fn srv(&self, service: &str, domain: &str) -> Result<Vec<Srv>, DnsError> {
+        Ok(self
+            .records(&format!("{service}._tcp.{domain}"), RecordType::SRV)
+            .await?
+            .iter()
+            .filter_map(as_srv)
+            .collect())
+    }
+
+    /// IPv6 and IPv4 in turn (RFC 8305 section 4). One family is enough where the other's question fails.
+    pub async fn addresses(&self, host: &str) -> Result<Vec<IpAddr>, DnsError> {
+        let (six, four) =
+            tokio::join!(self.records(host, RecordType::AAAA), self.records(host, RecordType::A));
+        let families = [&six, &four].into_iter().flatten();
+        let mut found: Vec<_> =
+            families.flat_map(|records| records.iter().filter_map(RData::ip_addr).enumerate()).collect();
+        if found.is_empty() {
+            six.and(four)?;
+        }
+        found.sort_by_key(|(place, _)| *place);
+        Ok(found.into_iter().map(|(_, address)| address).collect())
+    }
+
+    /// Does a validated `TLSA 3 1 1` name this key, at a host to which validated records of the domain lead (RFC 7673)?
+    pub async fn has_tlsa(
+        &self,
+        service: &str,
+        domain: &str,
+        host: &str,
+        port: u16,
+        key_hash: &[u8],
+    ) -> bool {
+        let targets = self.validated(&format!("{service}._tcp.{domain}"), RecordType::SRV).await;
+        if host != domain
+            && !targets.iter().filter_map(as_srv).any(|srv| srv.host == host && srv.port == port)
+        {
+            return false;
+        }
+        self.validated(&format!("_{port}._tcp.{host}"), RecordType::TLSA).await.iter().any(|record| {
+            let RData::TLSA(tlsa) = record else { return false };
+            [u8::from(tlsa.cert_usage), tlsa.selector.into(), tlsa.matching.into()] == [3, 1, 1]
+                && tlsa.cert_data == key_hash
+        })
+    }
+
+    async fn records(&self, name: &str, kind: RecordType) -> Result<Vec<RData>, DnsError> {
+        match self.resolver.lookup(format!("{name}."), kind).await {
+            Ok(found) => Ok(found.answers().iter().map(|record| record.data.clone()).collect()),
+            Err(error) if error.is_no_records_found() => Ok(Vec::new()),
+            Err(error) => Err(error),
+        }
+    }
+
+    /// Past the resolver and its cache, which neither ask for the AD bit nor keep it.
+    async fn validated(&self, name: &str, kind: RecordType) -> Vec<RData> {
+        let exchange = async {
+            let mut query = Message::query();
+            (query.metadata.recursion_desired, query.metadata.authentic_data) = (true, true);
+            query.queries.push(Query::query(Name::from_ascii(format!("{name}.")).ok()?, kind));
+            let query = query.to_vec().ok()?;
+            let mut stream = TcpStream::connect(self.validator?).await.ok()?;
+            stream.write_all(&[&(query.len() as u16).to_be_bytes()[..], &query].concat()).await.ok()?;
+            let mut answer = vec![0; stream.read_u16().await.ok()?.into()];
+            stream.read_exact(&mut answer).await.ok()?;
+            Message::from_vec(&answer).ok().filter(|answer| answer.metadata.authentic_data)
+        };
+        let answer = tokio::time::timeout(PATIENCE, exchange).await.ok().flatten();
+        answer.into_iter().flat_map(|answer| answer.answers).map(|record| record.data).collect()
+    }
+}
+
+fn as_srv(record: &RData) -> Option<Srv> {
+    let RData::SRV(srv) = record else { return None };
+    let host = srv.target.to_ascii().trim_end_matches('.').to_ascii_lowercase();
+    Some(Srv { priority: srv.priority, weight: srv.weight, host, port: srv.port })
+}
+
+fn resolver(name_servers: &[SocketAddr]) -> Result<TokioResolver, DnsError> {
+    let mut builder = if name_servers.is_empty() {
+        TokioResolver::builder_tokio()?
+    } else {
+        let server = |address: &SocketAddr| {
+            let connections = [ConnectionConfig::udp(), ConnectionConfig::tcp()].map(|mut connection| {
+                connection.port = address.port();
+                connection
+            });
+            NameServerConfig::new(address.ip(), true, connections.to_vec())
+        };
+        let servers = name_servers.iter().map(server).collect();
+        TokioResolver::builder_with_config(
+            ResolverConfig::from_name_servers(servers),
+            TokioRuntimeProvider::default(),
+        )
+    };
+    builder.options_mut().timeout = PATIENCE;
+    builder.options_mut().attempts = 1;
+    builder.options_mut().negative_max_ttl = Some(NEGATIVE_TTL);
+    builder.options_mut().cache_size = CACHED_ANSWERS;
+    builder.build()
+}

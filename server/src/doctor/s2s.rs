@@ -1,0 +1,71 @@
+//! The ports for other servers, and the certificate that they are shown there for each domain.
+
+use std::io;
+use std::net::SocketAddr;
+
+use super::{listeners, talk};
+use crate::config::{Config, S2sTls};
+use crate::node::Listening;
+use crate::storage::Finding;
+use crate::tls::{Distrust, Trust};
+
+pub async fn examine(config: &Config, listening: &Listening) -> Vec<Finding> {
+    let mut findings = Vec::new();
+    let lacks_s2s = listening.s2s.len() < config.listen.s2s.len();
+    let lacks_component =
+        listening.component.len() < config.listen.component.len() && !config.component.is_empty();
+    for (kind, _) in [("s2s", lacks_s2s), ("component", lacks_component)].iter().filter(|(_, lacks)| *lacks) {
+        let advice = format!("stop the program that has it and restart, or set listen.{kind}");
+        findings.push(Finding::warning(*kind, "a default port was taken at the start", advice));
+    }
+    let trust = match Trust::new(config.s2s.ca.as_deref()) {
+        Ok(trust) => trust,
+        Err(why) => return vec![Finding::failed("s2s", why, "correct s2s.ca")],
+    };
+    for ((address, tls), settings) in listening.s2s.iter().zip(config.listen.s2s.iter()) {
+        let (check, own) = (format!("s2s {address}"), listeners::own(*address));
+        if settings.proxy_protocol_from.iter().any(|from| from.contains(own.ip())) {
+            findings
+                .push(Finding::ok(check, "it listens; it believes proxies only, so it was not spoken to"));
+            continue;
+        }
+        for host in &config.general.hosts {
+            let check = check.as_str();
+            findings.push(match certificate(own, *tls, host, &trust).await {
+                Ok(Ok(seen)) => Finding::ok(check, format!("{host}: other servers see a certificate {seen}")),
+                Ok(Err(_)) if host.as_str() == "localhost" => {
+                    Finding::ok(check, "it answers; localhost does not federate")
+                }
+                Ok(Err(distrust)) => Finding::warning(
+                    check,
+                    format!("{host}: most servers will refuse it, since its certificate {distrust}"),
+                    "give it one of a public authority, with the chain, in tls.certificates",
+                ),
+                Err(error) => {
+                    Finding::failed(check, format!("{host}: {error}"), "look at the log and at listen.s2s")
+                }
+            });
+        }
+    }
+    findings
+}
+
+async fn certificate(
+    address: SocketAddr,
+    tls: S2sTls,
+    host: &str,
+    trust: &Trust,
+) -> io::Result<Result<String, Distrust>> {
+    let header = format!(
+        "<stream:stream xmlns='jabber:server' xmlns:stream='http://etherx.jabber.org/streams' to='{host}' version='1.0'>"
+    );
+    let mut stream = talk::connect(address).await?;
+    if tls == S2sTls::Starttls {
+        talk::ask(&mut stream, &header, "</stream:features>").await?;
+        talk::ask(&mut stream, "<starttls xmlns='urn:ietf:params:xml:ns:xmpp-tls'/>", "<proceed").await?;
+    }
+    let mut stream = talk::tls(stream, host).await?;
+    talk::ask(&mut stream, &header, "</stream:features>").await?;
+    let shown = trust.examine(stream.get_ref().1.peer_certificates());
+    Ok(shown.and_then(|shown| shown.check(host).map(|()| shown.description)))
+}

@@ -1,0 +1,114 @@
+//! The addresses of other servers that the sessions of this node take for available.
+
+use std::time::Duration;
+
+use ahash::HashMap;
+use cluster::SessionId;
+use smallvec::SmallVec;
+use tokio::time::Instant;
+use xmpp_core::Jid;
+use xmpp_core::s2s::Pair;
+
+/// Entries of one node, and of one pair of domains. Presence beyond that is delivered, and not taken back.
+const ENTRIES: usize = 262_144;
+const ENTRIES_PER_PAIR: usize = ENTRIES / 4;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Sight {
+    /// Somebody's resource, and when its presence came last.
+    Available(Instant),
+    /// The session itself, as the occupant of a room.
+    OwnOccupant,
+}
+
+#[derive(Default)]
+pub struct Seen {
+    by_pair: HashMap<Pair, Viewers>,
+    pairs_of: HashMap<SessionId, SmallVec<[Pair; 1]>>,
+    entries: usize,
+}
+
+/// The sessions with a contact or a room in one other domain.
+struct Viewers {
+    sessions: HashMap<SessionId, HashMap<Jid, Sight>>,
+    entries: usize,
+    heard: Instant,
+}
+
+impl Seen {
+    /// The session is concerned with this pair of domains from now on.
+    pub fn join(&mut self, pair: &Pair, session: SessionId) {
+        if self.entries >= ENTRIES
+            || self.by_pair.get(pair).is_some_and(|viewers| viewers.sessions.contains_key(&session))
+        {
+            return;
+        }
+        let new = || Viewers { sessions: HashMap::default(), entries: 0, heard: Instant::now() };
+        self.by_pair.entry(pair.clone()).or_insert_with(new).sessions.insert(session, HashMap::default());
+        self.pairs_of.entry(session).or_default().push(pair.clone());
+        self.entries += 1;
+    }
+
+    pub fn insert(&mut self, pair: &Pair, session: SessionId, jid: &Jid, sight: Sight) {
+        self.join(pair, session);
+        let Some(viewers) = self.by_pair.get_mut(pair) else { return };
+        let Some(seen) = viewers.sessions.get_mut(&session) else { return };
+        viewers.heard = Instant::now();
+        let has_room = self.entries < ENTRIES && viewers.entries < ENTRIES_PER_PAIR;
+        if (has_room || seen.contains_key(jid)) && seen.insert(jid.clone(), sight).is_none() {
+            viewers.entries += 1;
+            self.entries += 1;
+        }
+    }
+
+    /// Forgets those that `which` names, and gives them.
+    pub fn remove(
+        &mut self,
+        pair: &Pair,
+        session: SessionId,
+        which: impl Fn(&Jid, Sight) -> bool,
+    ) -> Vec<Jid> {
+        let Some(viewers) = self.by_pair.get_mut(pair) else { return Vec::new() };
+        let Some(seen) = viewers.sessions.get_mut(&session) else { return Vec::new() };
+        let removed: Vec<Jid> =
+            seen.extract_if(|jid, sight| which(jid, *sight)).map(|(jid, _)| jid).collect();
+        viewers.entries -= removed.len();
+        self.entries -= removed.len();
+        removed
+    }
+
+    pub fn leave(&mut self, session: SessionId) {
+        for pair in self.pairs_of.remove(&session).unwrap_or_default() {
+            self.remove(&pair, session, |_, _| true);
+            self.entries -= 1;
+            let Some(viewers) = self.by_pair.get_mut(&pair) else { continue };
+            viewers.sessions.remove(&session);
+            if viewers.sessions.is_empty() {
+                self.by_pair.remove(&pair);
+            }
+        }
+    }
+
+    pub fn sessions(&self, pair: &Pair) -> Vec<SessionId> {
+        self.by_pair.get(pair).map(|viewers| viewers.sessions.keys().copied().collect()).unwrap_or_default()
+    }
+
+    pub fn of_session(&self, session: SessionId) -> impl Iterator<Item = (&Jid, &Sight)> {
+        let pairs = self.pairs_of.get(&session).into_iter().flatten();
+        pairs.filter_map(move |pair| self.by_pair.get(pair)?.sessions.get(&session)).flatten()
+    }
+
+    /// The pairs that show somebody and have been silent for so long. Their silence begins anew.
+    pub fn take_silent(&mut self, silence: Duration) -> Vec<Pair> {
+        let silent = self
+            .by_pair
+            .iter_mut()
+            .filter(|(_, viewers)| viewers.entries > 0 && viewers.heard.elapsed() >= silence);
+        silent
+            .map(|(pair, viewers)| {
+                viewers.heard = Instant::now();
+                pair.clone()
+            })
+            .collect()
+    }
+}

@@ -1,0 +1,61 @@
+//! The parts of an operator's command that every node does for itself.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use xmpp_core::Jid;
+
+use super::Node;
+use crate::router::peers::CommandHandler;
+use crate::storage::Fut;
+
+/// Enough for a stream to close.
+const PATIENCE: Duration = Duration::from_secs(8);
+
+#[derive(Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum NodeCommand {
+    ReportStreams(Option<Jid>),
+    CloseStreams(Jid),
+    ReadDomains,
+}
+
+impl CommandHandler for Node {
+    fn handle(self: Arc<Self>, command: String) -> Fut<'static, Option<String>> {
+        Box::pin(async move {
+            let result = match serde_json::from_str(&command).ok()? {
+                NodeCommand::ReportStreams(domain) => json!(self.s2s.report(domain.as_ref()).await),
+                NodeCommand::CloseStreams(domain) => json!(self.s2s.close(&domain).await),
+                NodeCommand::ReadDomains => json!(self.read_domains().await.is_ok()),
+            };
+            Some(result.to_string())
+        })
+    }
+}
+
+impl Node {
+    /// Gives the name of each node that is up, with its result if it gave one.
+    pub async fn command_all<T: DeserializeOwned>(&self, command: NodeCommand) -> Vec<(String, Option<T>)> {
+        let results = self.router.command_all(&json!(command).to_string(), PATIENCE).await;
+        let names = self.membership.names();
+        let name = |node| {
+            names
+                .iter()
+                .find(|(id, _)| *id == node)
+                .map_or_else(|| format!("{node:?}"), |(_, name)| name.clone())
+        };
+        results
+            .into_iter()
+            .map(|(node, result)| (name(node), result.and_then(|text| serde_json::from_str(&text).ok())))
+            .collect()
+    }
+
+    /// Has all nodes read the domains. Gives those that did not say so.
+    pub async fn announce_domains(&self) -> Vec<String> {
+        let results = self.command_all::<bool>(NodeCommand::ReadDomains).await;
+        results.into_iter().filter(|(_, has_read)| *has_read != Some(true)).map(|(node, _)| node).collect()
+    }
+}

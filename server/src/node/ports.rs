@@ -1,0 +1,103 @@
+//! The ports of a node.
+
+use std::net::SocketAddr;
+use std::sync::Arc;
+
+use super::{Node, StartError};
+use crate::config::{self, Config, Listen};
+use crate::streams::listener::Listener;
+
+/// Where a node listens.
+#[derive(Default)]
+pub struct Listening {
+    pub c2s: Vec<(SocketAddr, config::TlsMode)>,
+    pub s2s: Vec<(SocketAddr, config::S2sTls)>,
+    pub component: Vec<SocketAddr>,
+    pub http: Vec<(SocketAddr, config::HttpTls)>,
+    pub metrics: Vec<SocketAddr>,
+}
+
+impl Node {
+    pub(super) fn open_ports(self: &Arc<Self>, config: &Config) -> Result<Listening, StartError> {
+        let (listen, default, mut listening) = (&config.listen, Listen::default(), Listening::default());
+        let bind = |(kind, index): (&str, usize), (ip, port), backlog, connections, proxies: &[_]| {
+            let (address, key) = (SocketAddr::new(ip, port), format!("listen.{kind}[{index}].port"));
+            Listener::bind(address, backlog, connections, proxies).map_err(|error| StartError::Listen {
+                address,
+                key,
+                error,
+            })
+        };
+        for (index, at) in listen.c2s.iter().enumerate() {
+            let listener = bind(
+                ("c2s", index),
+                (at.ip, at.port),
+                at.backlog,
+                at.max_connections,
+                &at.proxy_protocol_from,
+            )?;
+            let (c2s, tls) = (self.c2s.clone(), at.tls);
+            listening.c2s.push((listener.address, tls));
+            tokio::spawn(
+                listener.run(self.closing.subscribe(), move |arrival| c2s.clone().serve(arrival, tls)),
+            );
+        }
+        for (index, at) in listen.http.iter().enumerate() {
+            let listener = bind(
+                ("http", index),
+                (at.ip, at.port),
+                at.backlog,
+                at.max_connections,
+                &at.proxy_protocol_from,
+            )?;
+            let (http, at, closing) = (self.http.clone(), Arc::new(at.clone()), self.closing.subscribe());
+            listening.http.push((listener.address, at.tls));
+            tokio::spawn(listener.run(closing.clone(), move |arrival| {
+                http.clone().serve(arrival, at.clone(), closing.clone())
+            }));
+        }
+        self.monitoring.shows(self);
+        listening.metrics = self.monitoring.listen(config, &self.metrics)?;
+        for (index, at) in listen.s2s.iter().enumerate() {
+            let bound = bind(
+                ("s2s", index),
+                (at.ip, at.port),
+                at.backlog,
+                at.max_connections,
+                &at.proxy_protocol_from,
+            );
+            let Some(listener) = unless_default(bound, listen.s2s == default.s2s)? else { continue };
+            let (s2s, tls) = (self.s2s.clone(), at.tls);
+            listening.s2s.push((listener.address, tls));
+            tokio::spawn(
+                listener.run(self.closing.subscribe(), move |arrival| s2s.clone().serve(arrival, tls)),
+            );
+        }
+        for (index, at) in listen.component.iter().enumerate() {
+            let bound = bind(("component", index), (at.ip, at.port), 128, at.max_connections, &[]);
+            let Some(listener) = unless_default(bound, listen.component == default.component)? else {
+                continue;
+            };
+            let components = self.components.clone();
+            listening.component.push(listener.address);
+            tokio::spawn(
+                listener.run(self.closing.subscribe(), move |arrival| components.clone().serve(arrival)),
+            );
+        }
+        Ok(listening)
+    }
+}
+
+/// A configuration that does not name these ports still starts beside another server.
+fn unless_default(
+    bound: Result<Listener, StartError>,
+    is_default: bool,
+) -> Result<Option<Listener>, StartError> {
+    match bound {
+        Err(error) if is_default => {
+            tracing::warn!("{error}; the server goes on without that port");
+            Ok(None)
+        }
+        bound => bound.map(Some),
+    }
+}

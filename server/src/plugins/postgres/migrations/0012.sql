@@ -1,0 +1,2 @@
+-- No table changes. From here on the domain meerkat.invalid has accounts of the server's own: one for each route to another
+-- server or to a component, and one whose items are the domains that were added at run time.

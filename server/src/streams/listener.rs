@@ -1,0 +1,119 @@
+//! Listeners: accept, count, and read the PROXY header.
+
+use std::io;
+use std::net::{IpAddr, Ipv6Addr, SocketAddr};
+use std::sync::Arc;
+use std::time::Duration;
+
+use socket2::{Domain, Protocol, Socket as RawSocket, Type};
+use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::watch;
+
+use super::admission::{Admission, Permit, Port};
+use super::proxy_protocol;
+use crate::config::{Limit, Network};
+use crate::telemetry::metrics::Metrics;
+
+/// After an accept that failed for want of descriptors or memory, so that others can free some.
+const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
+
+/// A port as its connections see it.
+struct Accepting {
+    port: Port,
+    proxies: Vec<Network>,
+}
+
+pub struct Listener {
+    pub address: SocketAddr,
+    socket: TcpListener,
+    accepting: Arc<Accepting>,
+}
+
+/// A connection that was accepted, and is not counted yet.
+pub struct Arrival {
+    stream: TcpStream,
+    peer: SocketAddr,
+    accepting: Arc<Accepting>,
+}
+
+/// Binds a port. On "::" it is for IPv4 too.
+pub fn listen(ip: IpAddr, port: u16, backlog: u32) -> io::Result<TcpListener> {
+    let address = SocketAddr::new(ip, port);
+    let socket = match RawSocket::new(Domain::for_address(address), Type::STREAM, Some(Protocol::TCP)) {
+        // A machine without IPv6 serves all its addresses as well.
+        Err(_) if ip == IpAddr::V6(Ipv6Addr::UNSPECIFIED) => {
+            return listen(IpAddr::from([0, 0, 0, 0]), port, backlog);
+        }
+        socket => socket?,
+    };
+    if address.is_ipv6() && ip.is_unspecified() {
+        socket.set_only_v6(false)?;
+    }
+    socket.set_reuse_address(true)?;
+    socket.set_nonblocking(true)?;
+    socket.bind(&address.into())?;
+    socket.listen(backlog.try_into().unwrap_or(i32::MAX))?;
+    TcpListener::from_std(socket.into())
+}
+
+impl Listener {
+    pub fn bind(
+        address: SocketAddr,
+        backlog: u32,
+        connections: Limit,
+        proxies: &[Network],
+    ) -> io::Result<Listener> {
+        let socket = listen(address.ip(), address.port(), backlog)?;
+        let accepting = Arc::new(Accepting { port: Port::new(connections), proxies: proxies.to_vec() });
+        Ok(Listener { address: socket.local_addr()?, socket, accepting })
+    }
+
+    /// Accepts until the server stops, and serves each connection in a task of its own.
+    pub async fn run<F>(self, mut stopping: watch::Receiver<bool>, serve: impl Fn(Arrival) -> F)
+    where
+        F: Future<Output = ()> + Send + 'static,
+    {
+        loop {
+            let accepted = tokio::select! {
+                accepted = self.socket.accept() => accepted,
+                _ = stopping.changed() => return,
+            };
+            match accepted {
+                Ok((stream, peer)) => {
+                    // On a socket for both, IPv4 peers come as `::ffff:a.b.c.d`; limits and proxies name them a.b.c.d.
+                    let peer = SocketAddr::new(peer.ip().to_canonical(), peer.port());
+                    // Stanzas are small and answers are waited for.
+                    let _ = stream.set_nodelay(true);
+                    tokio::spawn(serve(Arrival { stream, peer, accepting: self.accepting.clone() }));
+                }
+                Err(error) => {
+                    tracing::warn!(%error, port = self.address.port(), "a connection could not be accepted");
+                    tokio::time::sleep(ACCEPT_PAUSE).await;
+                }
+            }
+        }
+    }
+}
+
+impl Arrival {
+    /// Counts it before the PROXY header is waited for, and by its address once that is known. `None`: it is refused.
+    pub async fn admit(
+        self,
+        admission: &Admission,
+        metrics: &Metrics,
+    ) -> Option<(TcpStream, SocketAddr, Permit)> {
+        let Arrival { stream, peer, accepting } = self;
+        let refuse = |peer: SocketAddr, bound| {
+            metrics.refused(bound);
+            tracing::debug!(%peer, ?bound, "a connection was refused");
+        };
+        let place = admission.enter().and_then(|permit| permit.at(&accepting.port));
+        let place = place.map_err(|bound| refuse(peer, bound)).ok()?;
+        let received = proxy_protocol::receive(stream, peer, &accepting.proxies).await;
+        let (stream, peer) = received
+            .map_err(|error| tracing::debug!(%peer, %error, "no PROXY header where one was due"))
+            .ok()?;
+        let permit = admission.count_address(place, peer.ip()).map_err(|bound| refuse(peer, bound)).ok()?;
+        Some((stream, peer, permit))
+    }
+}

@@ -1,0 +1,58 @@
+"""Domains that come and go while the server runs."""
+import lab
+from checks import long, short
+from clients import befriend, client
+from servers import Meerkat, meerkats
+
+
+async def life_of_a_domain(count):
+    nodes, other = await meerkats(count, 'tls.seal_key = "the seal of the lab"'), await Meerkat().start()
+    first, last, name = nodes[0], nodes[-1], f"tenant-of-{nodes[0].domain}"
+    lab.publish(f"{name}. A {last.address}")
+    pem = lab.certificate(name)
+    assert f"not for {name}" in await first.ctl(f"domain add {name} --certificate {other.pem} --key {other.pem}", 1)
+    await first.ctl(f"domain add {name} --certificate {pem} --key {other.pem}", 1)
+    assert "general.hosts" in await first.ctl(f"domain remove {first.domain}", 1)
+    await first.ctl(f"domain add {name.upper()} --certificate {pem} --key {pem}")
+    key_line = pem.read_bytes().splitlines()[-3]
+    assert not any(key_line in file.read_bytes() for file in first.folder.glob("data/meerkat.db*"))
+    juliet, romeo = await client(last, domain=name), await client(other)
+    await befriend(romeo, juliet)
+
+    await first.ctl(f"domain disable {name}")
+    await juliet.expect("host-gone")
+    await romeo.expect("type='unavailable'", juliet.full)
+    assert f"{name}  disabled, 1 account" in await last.ctl("domain list")
+    await first.ctl(f"domain enable {name}")
+    await last.stop()
+    await last.start()
+    assert "nothing in it has changed" in await last.ctl("server reload")
+    juliet = await client(last, juliet.user, name)
+    await juliet.expect("<presence", romeo.full)
+
+    await first.ctl(f"domain remove {name}")
+    await lab.until(lambda: first.ctl(f"domain add {name}", None), "the end of the removal")
+    assert "enabled, 0 accounts" in await last.ctl(f"domain details {name}")
+
+
+@short
+async def a_domain_comes_and_goes():
+    await life_of_a_domain(1)
+
+
+@long
+async def a_domain_comes_and_goes_on_three_nodes():
+    await life_of_a_domain(3)
+
+
+@short
+async def many_domains_share_streams():
+    ours, theirs = await Meerkat().start(), await Meerkat().start()
+    romeo = await client(theirs)
+    for name in (f"d{number}.{ours.domain}" for number in range(11)):
+        lab.publish(f"{name}. A {ours.address}")
+        await ours.ctl(f"domain add {name}")
+        await ours.ctl(f"stanza sendMessage --from {name} --to {romeo.jid} --body hello")
+        await romeo.expect(f"from='{name}'")
+    incoming = await theirs.streams(direction="in")
+    assert (len(incoming), len({stream["address"] for stream in incoming})) == (11, 8), incoming
