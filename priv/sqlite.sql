@@ -240,7 +240,9 @@ ALTER TABLE secret ADD COLUMN saslprep_stored_key BLOB;
 ALTER TABLE secret ADD COLUMN saslprep_server_key BLOB;
 -- No table changes. From here on the domain meerkat.invalid has accounts of the server's own: one for each route to another
 -- server or to a component, and one whose items are the domains that were added at run time.
+-- A room is an account with an item in the collection 'room'. This finds the rooms in which an address has an affiliation.
+CREATE INDEX item_of_affiliate ON item (key, owner) WHERE collection = 'affiliation';
 
-UPDATE meerkat_schema SET prepared = 12, knows = 12;
-PRAGMA application_id = 1298875458; PRAGMA user_version = 12;
+UPDATE meerkat_schema SET prepared = 13, knows = 13;
+PRAGMA application_id = 1298875458; PRAGMA user_version = 13;
 COMMIT;

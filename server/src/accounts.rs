@@ -91,7 +91,12 @@ impl Accounts {
     /// Keeps at most `capacity` accounts.
     pub fn new(store: Arc<dyn Store>, capacity: usize, shared: Option<Arc<SharedAccounts>>) -> Accounts {
         let per_shard = NonZeroUsize::new(capacity / SHARDS).unwrap_or(NonZeroUsize::MIN);
-        let shard = || Mutex::new(LruCache::with_hasher(per_shard, RandomState::new()));
+        let shard = || {
+            // Bounded afterwards, so that its table grows with use.
+            let mut cache = LruCache::unbounded_with_hasher(RandomState::new());
+            cache.resize(per_shard);
+            Mutex::new(cache)
+        };
         Accounts {
             store,
             shards: (0..SHARDS).map(|_| shard()).collect(),

@@ -20,6 +20,7 @@ mod job;
 mod moving;
 mod reading;
 mod rewriting;
+mod rooms;
 mod store;
 mod verify;
 

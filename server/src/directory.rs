@@ -148,6 +148,9 @@ impl Directory {
     /// As `remove`; calls `then` when it is done, before the sessions end.
     pub async fn remove_and(&self, jid: &BareJid, then: impl FnOnce()) -> Done {
         let router = self.router()?;
+        if let Some(rooms) = &router.modules().rooms {
+            rooms.on_account_removal(jid, &router).await.map_err(DirectoryError::Store)?;
+        }
         let write = Write::RemoveAccount { jid: jid.clone() };
         // While its sessions stand: contacts see each of them go.
         let removed = router.change_rosters(std::slice::from_ref(jid), write).await;

@@ -2,6 +2,7 @@
 
 pub mod accounts;
 pub mod admin;
+pub mod archive;
 pub mod c2s;
 pub mod capabilities;
 pub mod clock;
@@ -23,6 +24,7 @@ pub mod kubernetes;
 pub mod membership;
 pub mod module_registry;
 pub mod modules;
+pub mod muc;
 pub mod node;
 pub mod passwords;
 pub mod plugins;

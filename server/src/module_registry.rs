@@ -6,7 +6,7 @@ use std::sync::Arc;
 use xmpp_core::{Element, ns};
 
 use crate::router::hooks::{
-    AnswerIq, OnDelivered, OnOffline, OnReceived, OnRemote, OnSent, OnSession, RegisterAccount,
+    AnswerIq, OnDelivered, OnOffline, OnReceived, OnRemote, OnRooms, OnSent, OnSession, RegisterAccount,
 };
 
 /// The askers whom a handler answers, and about whom.
@@ -36,6 +36,7 @@ pub struct ModuleRegistry {
     pub offline: Vec<(&'static str, Arc<dyn OnOffline>)>,
     pub session: Vec<(&'static str, Arc<dyn OnSession>)>,
     pub remote: Vec<(&'static str, Arc<dyn OnRemote>)>,
+    pub rooms: Option<Arc<dyn OnRooms>>,
     /// By namespace of the query.
     pub server_iq: HashMap<&'static str, (&'static str, Arc<dyn AnswerIq>)>,
     pub account_iq: HashMap<&'static str, (&'static str, Arc<dyn AnswerIq>)>,
@@ -68,8 +69,8 @@ pub struct Identity {
 pub struct Service {
     /// As disco shows it.
     pub name: &'static str,
-    /// Sees every stanza for an address of its domain. An IQ to the domain itself that it lets pass goes on to `iq`.
-    pub stanzas: Option<Arc<dyn OnReceived>>,
+    /// All stanzas for it go to [`ModuleRegistry::rooms`].
+    pub has_rooms: bool,
     /// By namespace of the query, disco's included.
     pub iq: HashMap<&'static str, Arc<dyn AnswerIq>>,
 }
@@ -117,6 +118,10 @@ impl RegistryBuilder {
 
     pub fn on_remote(&mut self, hook: Arc<dyn OnRemote>) {
         self.registry.remote.push((self.module, hook));
+    }
+
+    pub fn on_rooms(&mut self, hook: Arc<dyn OnRooms>) {
+        self.registry.rooms = Some(hook);
     }
 
     pub fn archives(&mut self) {

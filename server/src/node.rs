@@ -39,6 +39,7 @@ use crate::http::Http;
 use crate::job_lease;
 use crate::membership::{Membership, Opening};
 use crate::modules::{self, Parts};
+use crate::muc::Rooms;
 use crate::passwords::Passwords;
 use crate::plugins;
 use crate::router::peers::{Drain, PeerReceiver};
@@ -66,6 +67,7 @@ pub struct Node {
     s2s: Arc<S2s>,
     components: Arc<Components>,
     pub directory: Arc<Directory>,
+    pub rooms: Arc<Rooms>,
     pub uploads: Arc<Uploads>,
     /// Over the store, where there are cold files or may be.
     pub cold: Option<Arc<Cold>>,
@@ -223,7 +225,9 @@ impl Node {
         let expiry = Arc::new(ExpiryClock::open(clock, &*store).await.map_err(StartError::Store)?);
         let events = events(&config, &store, StanzaIds::new(&stanza_id_key), &expiry, &metrics)?;
         let uploads = uploads(&live, data_dir, &store, &expiry, &directory, &metrics).await?;
+        let rooms = Rooms::start(&router, live.clone(), &shared_key::<32>(&store, "muc.occupant_ids").await?);
         let parts = Parts {
+            rooms: rooms.clone(),
             config: config.clone(),
             live: live.clone(),
             store: store.clone(),
@@ -265,6 +269,7 @@ impl Node {
             c2s,
             s2s,
             directory,
+            rooms,
             uploads,
             cold,
             events,
@@ -354,6 +359,9 @@ impl Node {
         let drain = Duration::from_secs(self.config.load().general.drain_seconds.into());
         let sessions = self.router.sessions.all();
         tracing::info!(sessions = sessions.len(), "the server stops");
+        if self.router.is_alone() {
+            self.rooms.shut_down(&self.router).await;
+        }
         let ended = async {
             self.drain(&sessions, drain).await;
             self.uploads.until_empty().await;
@@ -371,6 +379,7 @@ impl Node {
         };
         let _ = tokio::time::timeout(LAST_READS, ended).await;
         self.drain_routes().await;
+        self.rooms.stop();
         if tokio::time::timeout(LAST_READS, self.without_connections()).await.is_err() {
             self.http.cut_off();
             let _ = tokio::time::timeout(LAST_READS, self.without_connections()).await;

@@ -31,11 +31,11 @@ const MONTHS_LEFT: Millis = 62 * DAY;
 pub async fn keep(turn: &mut JobLease, config: &Config, now: Millis) -> Result<u64, StoreError> {
     let store = turn.store.clone();
     let mut dropped = 0;
-    for host in &config.general.hosts {
-        let Some(days) = config.retention_days(host.as_str()).at_most() else { continue };
+    for (host, domain) in domains(config) {
+        let Some(days) = config.retention_days(host).at_most() else { continue };
         let by_months = store.drops_months() && days >= MONTHS_FROM_DAYS && Some(days) == longest(config);
         let before = now.saturating_sub(days.saturating_mul(DAY) + if by_months { MONTHS_LEFT } else { 0 });
-        let mut accounts = Accounts::of(&*store, host.as_str());
+        let mut accounts = Accounts::of(&*store, &domain);
         while let Some(account) = accounts.next().await? {
             loop {
                 let Some(lease) = turn.take().await? else { return Ok(dropped) };
@@ -55,9 +55,22 @@ pub async fn tend(turn: &mut JobLease, config: &Config, now: Millis) -> Result<T
     let Some(lease) = turn.take().await? else { return Ok(Tended::default()) };
     let before = longest(config).map(|days| now.saturating_sub(days.saturating_mul(DAY)));
     // Accounts of routes have no archive for which a month would have to stay.
-    let hosts = config.general.hosts.iter().map(|host| host.as_str());
-    let domains = hosts.chain([cluster::RESERVED_DOMAIN]).map(str::to_owned).collect();
+    let domains = domains(config)
+        .into_iter()
+        .map(|(_, domain)| domain)
+        .chain([cluster::RESERVED_DOMAIN.to_owned()])
+        .collect();
     turn.store.tend_archives(&lease, &Keep { domains, before }).await
+}
+
+/// The domains of accounts and of rooms, each behind the served domain whose rule it follows.
+fn domains(config: &Config) -> Vec<(&str, String)> {
+    let of = |host| {
+        std::iter::once(str::to_owned(host))
+            .chain(config.room_domains(host))
+            .map(move |domain| (host, domain))
+    };
+    config.general.hosts.iter().map(|host| host.as_str()).flat_map(of).collect()
 }
 
 /// For how many days the domain keeps that keeps longest; `None`: for ever.

@@ -18,6 +18,7 @@ pub mod numbers;
 pub mod observer;
 pub mod outbox;
 pub mod refusal;
+pub mod rooms;
 pub mod roster;
 pub mod schema;
 pub mod subscription;
@@ -44,6 +45,7 @@ pub use leases::{Job, Lease, Leases};
 pub use nodes::{ClusterRow, NodeRow, NodeState, Nodes};
 pub use observer::{Crowded, InState, Operation, Plugin, Pooled, StoreObserver, Unwatched, watched};
 pub use outbox::{Deleted, Outbox, OutboxPosition, OutboxRow, OutboxSize};
+pub use rooms::{ClaimedRoom, Fence, ItemChange, RoomItem, RoomStore, RoomWrite};
 pub use roster::{Roster, RosterChange, RosterItem, RosterLimits, RosterVersion, Subscription};
 pub use schema::{Finish, SchemaStatus, Upgrade};
 pub use write::{Write, Written};
@@ -237,7 +239,7 @@ pub struct Draft {
 
 /// Everything durable. The reading traits above, and two ways to write.
 pub trait Store:
-    Users + Rosters + OfflineQueue + Archive + Items + Files + Leases + Nodes + Outbox + Upgrade
+    Users + Rosters + OfflineQueue + Archive + Items + Files + Leases + Nodes + Outbox + RoomStore + Upgrade
 {
     /// Applies one write, durable when this returns. Concurrent writes share a commit.
     fn write<'a>(&'a self, write: Write) -> StoreFut<'a, Written>;

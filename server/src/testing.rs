@@ -110,6 +110,7 @@ impl TestServer {
             store: store.clone(),
             directory: directory.clone(),
             uploads: Arc::new(uploads),
+            rooms: crate::muc::Rooms::start(&router, live.clone(), &[7; 32]),
             events: None,
         };
         let mut modules = modules::install(&parts).expect("modules that do not contradict each other");

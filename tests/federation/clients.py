@@ -110,9 +110,7 @@ class Correspondent:
             self.wire = None
 
     async def _session(self, wire):
-        await wire.register(self.user)
-        await wire.authenticate("PLAIN", f"\0{self.user}\0secret")
-        await wire.ask("<iq type='set' id='b'><bind xmlns='urn:ietf:params:xml:ns:xmpp-bind'><resource>r</resource></bind></iq>", "</jid>")
+        await wire.log_in(self.user)
         await wire.ask(f"<enable {SM}/><presence/>", "<enabled")
         self.wire, self._sent, handled = wire, [], 0
         while True:

@@ -1,23 +1,26 @@
-"""Two servers of one kind under the load tool, and the memory of idle streams. Servers on one core, the tool on another."""
+"""Two servers of one kind on one core under the load tool; the memory of idle streams and of occupants; the take-over of rooms."""
 import asyncio
 import json
 import re
 import statistics
+import time
+from datetime import datetime
 from pathlib import Path
 
 import lab
+from checks.rooms import owner_nodes
 from clients import client
-from servers import BINARY, Ejabberd, Meerkat, Prosody
-from wire import SM, Scripted, chat
+from servers import BINARY, Ejabberd, Meerkat, Prosody, meerkats
+from wire import JOIN, SM, Scripted, Wire, chat
 
-UNBOUNDED = 's2s.bytes_per_second = "none"\ns2s.new_domains_per_hour = "none"\n'
+UNBOUNDED = 's2s.bytes_per_second = "none"\ns2s.new_domains_per_hour = "none"\nmodules.muc.lock_new_rooms = false\n'
 KINDS = {
     "Meerkat": lambda: Meerkat(UNBOUNDED + "modules.mam.enabled = false"),
     "Meerkat with archives": lambda: Meerkat(UNBOUNDED),
     "Prosody": lambda: Prosody(modules=""),
     "ejabberd": lambda: Ejabberd(modules=""),
 }
-RUNS, DOMAINS = 3, 1000
+RUNS, DOMAINS, ROOMS, SESSIONS = 3, 1000, 10_000, 1000
 
 
 def tool(server, words):
@@ -39,15 +42,16 @@ async def compare(name, make):
     await asyncio.gather(one.stop(), other.stop())
 
 
+async def resident(server):
+    # Streams give their buffers back after two quiet ticks.
+    await asyncio.sleep(4)
+    return int(re.search(r"RssAnon:\s*(\d+)", Path(f"/proc/{server.process.pid}/status").read_text())[1])
+
+
 async def idle_streams():
     server, peer = await Meerkat(UNBOUNDED).start(), await Scripted().start()
-    juliet, names = await client(server), [f"d{number}.{peer.domain}" for number in range(DOMAINS + 50)]
+    juliet, names = await client(server), [f"d{number}.{peer.domain}" for number in range(2 * DOMAINS + 50)]
     lab.publish(*(f"{name}. A {peer.address}" for name in names))
-
-    async def resident():
-        # Streams give their buffers back after two quiet ticks.
-        await asyncio.sleep(4)
-        return int(re.search(r"RssAnon:\s*(\d+)", Path(f"/proc/{server.process.pid}/status").read_text())[1])
 
     async def outgoing(name):
         juliet.send(chat(f"romeo@{name}", "hello"))
@@ -63,15 +67,75 @@ async def idle_streams():
 
     streams = []
     for direction in (outgoing, incoming):
-        streams += [await direction(name) for name in names[DOMAINS:]]
-        before = await resident()
-        streams += [await direction(name) for name in names[:DOMAINS]]
-        print(f"{DOMAINS} idle {direction.__name__} streams: {(await resident() - before) / DOMAINS:.1f} KB each", flush=True)
+        streams += [await direction(name) for name in names[2 * DOMAINS:]]
+        for first in (0, DOMAINS):
+            before = await resident(server)
+            streams += [await direction(name) for name in names[first:first + DOMAINS]]
+            print(f"idle {direction.__name__} streams {first} to {first + DOMAINS}: {(await resident(server) - before) / DOMAINS:.1f} KB each", flush=True)
     await server.stop()
 
 
-async def main():
-    await idle_streams()
+async def occupants():
+    """Sessions that are there already join all of 100 rooms, one session after the other. The first ten warm the heap up."""
+    for name in ("Meerkat with archives", "Prosody", "ejabberd"):
+        server, wires = await KINDS[name]().start(), []
+        for number in range(110):
+            wires.append(await Wire.to_server(server))
+            await wires[-1].log_in(f"user{number}")
+        readers = []
+        for number, wire in enumerate(wires):
+            if number == 10:
+                before = await resident(server)
+            for room in range(100):
+                await wire.ask(f"<presence to='room{room}@conference.{server.domain}/nick{number}'>{JOIN}</presence>", "<subject")
+            readers.append(asyncio.create_task(discard(wire)))
+        print(f"an occupant of {name}: {(await resident(server) - before) / 10_000:.2f} KB", flush=True)
+        await server.stop()
+
+
+async def discard(wire):
+    while await wire.read():
+        wire.text = ""
+
+
+async def take_over():
+    """Sessions on two nodes say something in each room of the third, when that has just been killed."""
+    nodes = await meerkats(3, "modules.muc = { lock_new_rooms = false, rooms_per_day = 100000 }")
+    # The owner node is known only of a room that exists.
+    names = [f"room{number}@conference.{nodes[0].domain}" for number in range(3 * ROOMS)]
+
+    async def enter(number):
+        wire = await Wire.to_server(nodes[number % 2])
+        await wire.log_in(f"user{number}")
+        for room in names[number::SESSIONS]:
+            await wire.ask(f"<presence to='{room}/nick'>{JOIN}</presence>", "<subject")
+        return wire
+
+    async def speak(number):
+        lost = [room for room in names[number::SESSIONS] if owners[room] == f"meerkat@{nodes[2].address}"]
+        wires[number].send("".join(f"<message to='{room}' type='groupchat'><body>here</body></message>" for room in lost))
+        for _ in lost:
+            await wires[number].expect("<stanza-id")
+        return len(lost)
+
+    wires = []
+    for first in range(0, SESSIONS, 50):
+        wires += await asyncio.gather(*map(enter, range(first, first + 50)))
+    owners = await owner_nodes(nodes[0])
+    await nodes[2].stop()
+    count, served = sum(await asyncio.gather(*map(speak, range(SESSIONS)))), time.time()
+    down = min(datetime.fromisoformat(stamp).timestamp() for node in nodes[:2] for stamp in re.findall(r"(?m)^(\S+Z) .*, declared down", node.log()))
+    print(f"{count} rooms have each saved and sent a message {served - down:.2f} s after their node was declared down", flush=True)
+    await asyncio.gather(nodes[0].stop(), nodes[1].stop())
+
+
+async def pairs():
     print("| pair | CPU of both per message | median at 200/s, within one | between two |\n|---|---|---|---|")
     for name, make in KINDS.items():
         await compare(name, make)
+
+
+async def main(names):
+    for measure in (idle_streams, pairs, occupants, take_over):
+        if not names or measure.__name__ in names:
+            await measure()

@@ -10,7 +10,7 @@ import traceback
 
 import lab
 import load
-from checks import ALL, bad_servers, components, domains, outages, peers, routes  # noqa: F401
+from checks import ALL, bad_servers, components, domains, outages, peers, rooms, routes  # noqa: F401
 
 AT_A_TIME = 4
 SECONDS_EACH = 300
@@ -34,7 +34,7 @@ async def main(options):
     lab.CLEANUP.set(contextlib.ExitStack())
     await lab.start()
     if options.load:
-        return await load.main()
+        return await load.main(options.checks)
     chosen = [check for check, is_long in ALL
               if (check.__name__ in options.checks if options.checks else options.long or not is_long)]
     assert chosen, f"the checks are: {' '.join(check.__name__ for check, _ in ALL)}"

@@ -9,6 +9,7 @@ import lab
 
 TLS, SASL = "xmlns='urn:ietf:params:xml:ns:xmpp-tls'", "xmlns='urn:ietf:params:xml:ns:xmpp-sasl'"
 SM, FEATURES = "xmlns='urn:xmpp:sm:3'", "</stream:features>"
+JOIN = "<x xmlns='http://jabber.org/protocol/muc'/>"
 
 
 def header(content, **attributes):
@@ -59,6 +60,11 @@ class Wire:
     async def authenticate(self, mechanism, response=""):
         await self.ask(f"<auth {SASL} mechanism='{mechanism}'>{base64.b64encode(response.encode()).decode() or '='}</auth>", "<success")
         await self.ask(self.head, FEATURES)
+
+    async def log_in(self, user):
+        await self.register(user)
+        await self.authenticate("PLAIN", f"\0{user}\0secret")
+        await self.ask("<iq type='set' id='b'><bind xmlns='urn:ietf:params:xml:ns:xmpp-bind'><resource>r</resource></bind></iq>", "</jid>")
 
     def send(self, text):
         self.writer.write(text.encode())

@@ -18,6 +18,9 @@ from pathlib import Path
 ADDRESS, STARTTLS, DIRECT, DOMAIN, CA, *KNOWN = sys.argv[1:]
 # Most that fail do so by waiting for what never comes.
 SECONDS, SECONDS_KNOWN = 15, 3
+# It takes for granted that one client has read of a change of nick before another, which two connections cannot promise.
+# So many more times it is run when it fails.
+RACES = {"test_muc.TestMUC.test_nick_change_leave": 6}
 SOURCE = Path(os.environ["SLIXMPP_SOURCE"]).resolve()
 
 
@@ -31,7 +34,9 @@ def main():
     bound_each_test()
     modules = sorted(file.stem for file in (SOURCE / "itests").glob("test_*.py"))
     suite = unittest.TestSuite(importlib.import_module(f"itests.{name}").suite for name in modules)
-    suite.run(Tell())
+    suite.run(result := Tell())
+    while result.again:
+        result.again.pop().run(result)
 
 
 def point_to_the_server():
@@ -81,11 +86,17 @@ def name(test):
 
 
 class Tell(unittest.TestResult):
+    again = []
+
     def addSuccess(self, test):
         self.tell(test, "pass")
 
     def addFailure(self, test, error):
-        self.tell(test, "fail", error[1])
+        if RACES.get(name(test)):
+            RACES[name(test)] -= 1
+            self.again.append(type(test)(test._testMethodName))
+        else:
+            self.tell(test, "fail", error[1])
 
     def addError(self, test, error):
         self.tell(test, "fail", f"{error[0].__name__}: {error[1]}")

@@ -7,7 +7,7 @@ import subprocess
 ALWAYS = ["build-essential", "pkg-config", "libssl-dev", "git"]
 OF_PARTS = {
     "unit": ["postgresql-15", "postgresql-client-15", "pgbouncer", "redis-server", "unbound", "curl", "openssl"],
-    "interop": ["python3-venv", "openssl", "telnet", "go-sendxmpp", "tmux", "curl"],
+    "interop": ["python3-venv", "openssl", "telnet", "go-sendxmpp", "tmux", "curl", "poezio", "python3-nbxmpp"],
     "federation": ["python3-venv", "openssl", "curl", "iproute2", "unbound", "prosody", "lua-unbound", "ejabberd"],
     "kill": ["postgresql-15"],
     "chaos": ["postgresql-15", "iproute2", "iptables"],

@@ -199,7 +199,9 @@ def count(source, _programs, binaries, is_long):
 
 def storms(_source, programs, _binaries, _is_long):
     program = next(program for program in programs if program.name == "simulation")
-    return [Job("storms", [program.path], 2, {"MEERKAT_SEEDS": "100"}, program.package, limit=3600)]
+    server = next(program for program in programs if program.name == "server")
+    return [Job("storms", [program.path], 2, {"MEERKAT_SEEDS": "100"}, program.package, limit=3600),
+            Job("storms/rooms", [server.path, "rooms_outlive"], 2, {"MEERKAT_SEEDS": "60"}, server.package, limit=3600)]
 
 
 def fuzz(source, _programs, _binaries, _is_long):

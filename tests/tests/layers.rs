@@ -79,6 +79,19 @@ const RULES: &[Rule] = &[
         why: "a server stream knows the router, and no module",
     },
     Rule {
+        layer: "server/src/muc",
+        except: &[],
+        never: &[
+            "crate::modules",
+            "crate::plugins",
+            "crate::c2s",
+            "crate::s2s",
+            "crate::streams",
+            "crate::node",
+        ],
+        why: "rooms know the router and storage, and no socket",
+    },
+    Rule {
         layer: "server/src/ctl",
         except: &[],
         never: &["crate::node", "crate::router", "crate::session", "crate::storage", "tokio::"],

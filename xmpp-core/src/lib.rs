@@ -4,10 +4,12 @@
 
 pub mod component;
 pub mod date;
+pub mod forms;
 pub mod jid;
 pub mod ns;
 pub mod s2s;
 pub mod sasl;
+mod serialize;
 pub mod sm;
 pub mod stanza;
 pub mod stanza_error;

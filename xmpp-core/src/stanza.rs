@@ -198,15 +198,20 @@ impl Stanza {
 impl Stanza {
     /// As in a stream whose content namespace is declared.
     pub fn write(&self, out: &mut Vec<u8>) {
-        self.write_with(None, out);
+        self.write_with(None, self.to.as_ref(), out);
+    }
+
+    /// With this recipient: for a stanza that many share.
+    pub fn write_to(&self, to: &Jid, out: &mut Vec<u8>) {
+        self.write_with(None, Some(to), out);
     }
 
     /// With `xmlns` on the stanza: for `<forwarded/>` and for storage.
     pub fn write_in(&self, content_ns: &str, out: &mut Vec<u8>) {
-        self.write_with(Some(content_ns), out);
+        self.write_with(Some(content_ns), self.to.as_ref(), out);
     }
 
-    fn write_with(&self, namespace: Option<&str>, out: &mut Vec<u8>) {
+    fn write_with(&self, namespace: Option<&str>, to: Option<&Jid>, out: &mut Vec<u8>) {
         let name = self.kind.as_str();
         // Room for the addresses, the id and the type of an ordinary stanza besides.
         out.reserve(self.payload.len_bytes() + 256);
@@ -218,7 +223,7 @@ impl Stanza {
         if let Some(from) = &self.from {
             write_address(b" from='", from, out);
         }
-        if let Some(to) = &self.to {
+        if let Some(to) = to {
             write_address(b" to='", to, out);
         }
         if let Some(id) = &self.id {

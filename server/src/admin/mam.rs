@@ -198,13 +198,17 @@ async fn count(admin: &Admin, arguments: Count, output: &mut Output) -> Answer {
 
 pub(super) async fn account(admin: &Admin, user: &str) -> Result<Account, Refusal> {
     let jid = refusals::account(user)?;
-    let found = admin.node.directory.find(&jid).await?;
+    let router = &admin.node.router;
+    let found = match router.has_rooms_at(jid.domain()) {
+        true => router.store.account(&jid).await?,
+        false => admin.node.directory.find(&jid).await?,
+    };
     found.ok_or_else(|| DirectoryError::Missing(jid).into())
 }
 
 fn served(admin: &Admin, domain: &str) -> Result<String, Refusal> {
     let domain = domain_name(domain)?;
-    match admin.node.router.is_served(&domain) {
+    match admin.node.router.is_served(&domain) || admin.node.router.has_rooms_at(&domain) {
         true => Ok(domain),
         false => Err(DirectoryError::NotServed(domain).into()),
     }

@@ -13,6 +13,7 @@ pub mod domain;
 pub mod events;
 pub mod export;
 pub mod mam;
+pub mod muc;
 pub mod password;
 pub mod protocol;
 mod refusals;
@@ -62,6 +63,9 @@ pub enum Command {
     /// Archives of messages: look over, count, purge
     #[command(subcommand)]
     Mam(mam::MamCommand),
+    /// Rooms: make, configure, list, invite, kick, destroy
+    #[command(subcommand)]
+    Muc(muc::MucCommand),
     /// The server: status, log level, configuration
     #[command(subcommand)]
     Server(server::ServerCommand),
@@ -146,6 +150,7 @@ impl Command {
             Command::Session(command) => command.run(admin, output).await,
             Command::Roster(command) => command.run(admin, output).await,
             Command::Mam(command) => command.run(admin, output).await,
+            Command::Muc(command) => command.run(admin, output).await,
             Command::Server(command) => command.run(admin).await,
             Command::Stanza(command) => command.run(admin).await,
             Command::Upload(command) => command.run(admin, output).await,

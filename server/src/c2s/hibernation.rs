@@ -3,7 +3,7 @@
 
 use tokio::time::Instant;
 use xmpp_core::sm::{self, HandledTooHigh};
-use xmpp_core::{Kind, Stanza, StreamCondition, StreamError};
+use xmpp_core::{Kind, StreamCondition, StreamError, ns};
 
 use super::resume::{close_with_conflict, tell_end};
 use super::task::{Connection, Task};
@@ -56,11 +56,6 @@ impl Task {
                 self.set_hibernating(true);
                 self.hibernates_until = Some(Instant::now() + resume);
                 self.hibernated = Some((self.router.now(), u64::MAX));
-                self.router
-                    .modules()
-                    .session
-                    .iter()
-                    .for_each(|(_, hook)| hook.on_hibernate(&self.session, &self.router));
             }
             None => drop(self.session.end(End::Lost)),
         }
@@ -107,7 +102,7 @@ impl Task {
         let Some(unacknowledged) = &self.unacknowledged else { return };
         let mut again = Vec::new();
         for delivery in unacknowledged.queue.iter() {
-            self.delayed(delivery).write(&mut again);
+            self.write_delayed(delivery, &mut again);
             self.router.metrics.stanza_out(delivery.stanza.kind);
         }
         self.due.append(&mut again);
@@ -122,11 +117,14 @@ impl Task {
     }
 
     /// A stanza that is sent again, or came while the client was away, says when it came. An IQ needs no date.
-    pub(super) fn delayed(&self, delivery: &Delivery) -> Stanza {
+    pub(super) fn write_delayed(&self, delivery: &Delivery, out: &mut Vec<u8>) {
         let mut stanza = delivery.stanza.clone();
-        if stanza.kind != Kind::Iq {
+        // A room dates its history itself, and gives no time for presence.
+        let is_dated =
+            delivery.is_of_room() && (delivery.time == 0 || stanza.payload.has("delay", ns::DELAY));
+        if stanza.kind != Kind::Iq && !is_dated {
             add_delay(&mut stanza, self.session.jid.domain(), delivery.time);
         }
-        stanza
+        delivery.addressing.write(&stanza, &self.session.jid, out);
     }
 }

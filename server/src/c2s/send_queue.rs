@@ -89,7 +89,7 @@ pub fn is_unimportant(stanza: &Stanza) -> bool {
 }
 
 fn says_little(name: &str, ns: &str) -> bool {
-    matches!(ns, ns::CHAT_STATES | ns::HINTS | ns::STANZA_ID) || name == "thread"
+    matches!(ns, ns::CHAT_STATES | ns::HINTS | ns::STANZA_ID | ns::OCCUPANT_ID) || name == "thread"
 }
 
 /// `<sent/>` or `<received/>` with a message in it (XEP-0280).

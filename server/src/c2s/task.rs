@@ -286,8 +286,8 @@ impl Task {
         written: &mut Vec<Arc<Delivery>>,
     ) {
         match self.hibernated.is_some_and(|(from, to)| (from..to).contains(&delivery.time)) {
-            true => self.delayed(&delivery).write(out),
-            false => delivery.stanza.write(out),
+            true => self.write_delayed(&delivery, out),
+            false => delivery.addressing.write(&delivery.stanza, &self.session.jid, out),
         }
         self.session.unqueued(&delivery);
         delivery.trace.span("deliver").set("xmpp.session", &self.session.jid);

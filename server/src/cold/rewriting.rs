@@ -63,6 +63,9 @@ impl Cold {
         entries.retain(|entry| {
             parts.get(&entry.owner).is_some_and(|part| (part.first..=part.last).contains(&entry.id))
         });
+        for entry in &mut entries {
+            self.apply_tombstone(entry.owner, entry.id, &mut entry.stanza).await?;
+        }
         let written = packed(entries).await?;
         let Some(place) = self.put_new(turn, &written, now).await? else { return Ok(()) };
         let old = file.place.clone();

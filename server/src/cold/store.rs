@@ -34,6 +34,9 @@ impl Archive for Cold {
                 return Ok(own);
             }
             let mut page = self.page(owner, &of_files, end, missing).await?;
+            for message in &mut page {
+                self.apply_tombstone(owner, message.id, &mut message.stanza).await?;
+            }
             match end {
                 End::Newest => page.extend(own),
                 End::Oldest => {
@@ -169,7 +172,8 @@ impl Store for Cold {
                 write => (None, write),
             };
             let Write::PurgeArchive { owner, before, .. } = *inner else {
-                let removes = matches!(inner, Write::RemoveAccount { .. });
+                let removes = inner.removes_account();
+                self.keep_tombstone(inner).await?;
                 let written = self.store.write(write).await?;
                 if removes {
                     self.removed.notify_one();

@@ -1,7 +1,7 @@
 //! `[modules]`: one section per module that has something to set.
 
 use super::words::words;
-use super::{ColdArchive, Limit, Uri};
+use super::{ColdArchive, Inbox, Limit, Muc, MucLight, Uri};
 
 settings! {
     /// What goes beyond RFC 6120 and 6121, one section per module.
@@ -14,6 +14,12 @@ settings! {
         section offline: Offline = Offline::default();
         /// Message archives (XEP-0313).
         section mam: Mam = Mam::default();
+        /// Rooms at conference.DOMAIN (XEP-0045).
+        section muc: Muc = Muc::default();
+        /// Groups without presence at muclight.DOMAIN, for apps written for MongooseIM.
+        section muc_light: MucLight = MucLight::default();
+        /// The list of an account's conversations (XEP-0430, and MongooseIM's).
+        section inbox: Inbox = Inbox::default();
         /// Files uploaded over HTTP (XEP-0363).
         section upload: Upload = Upload::default();
         /// Copies to one's own other sessions (XEP-0280).

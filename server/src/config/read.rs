@@ -13,19 +13,13 @@ use super::values::Tables;
 /// Sections and words that are designed, and not built yet.
 const NOT_YET: &[&str] = &[
     "listen.admin",
-    "listen.component",
     "listen.http",
-    "listen.s2s",
     "modules.mam",
-    "modules.muc",
-    "modules.muc_light",
-    "modules.inbox",
     "modules.pep",
     "modules.pubsub",
     "modules.push",
     "modules.http_upload",
     "outbox",
-    "s2s",
     "storage.kafka",
     "storage.main.postgres",
 ];

@@ -1,6 +1,7 @@
 //! Answers for a person: a line for each thing, its name first.
 
 mod federation;
+mod muc;
 
 use std::io::{self, Write};
 use std::net::SocketAddr;
@@ -37,6 +38,7 @@ pub fn item(out: &mut impl Write, command: &Command, item: &Value) -> io::Result
         }),
         Command::S2s(S2sCommand::List {}) => typed(item, federation::stream),
         Command::S2s(_) => typed(item, federation::stream_in_full),
+        Command::Muc(_) => typed(item, muc::line),
         Command::Domain(_) => typed(item, federation::domain),
         _ => text(item),
     };

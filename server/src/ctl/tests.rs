@@ -31,6 +31,9 @@ fn the_commands_are_those_that_scripts_know() {
         account importUsers, account exportData, session listSessions, session countSessions, session kickUser, \
         session kickUserSession, roster listContacts, roster addContact, roster deleteContact, \
         mam verify, mam purge, mam count, mam cold move, mam cold verify, \
+        muc createInstantRoom, muc deleteRoom, muc listRooms, muc listRoomUsers, muc listRoomAffiliations, \
+        muc setUserAffiliation, muc setUserRole, muc kickUser, muc inviteUser, muc sendMessageToRoom, \
+        muc getRoomConfig, muc changeRoomConfiguration, \
         server status, server version, server getLoglevel, server setLoglevel, server reload, server doctor, server finishUpgrade, server flush, server stop, \
         stanza sendMessage, stanza sendStanza, upload test, upload list, upload remove, upload usage, \
         s2s list, s2s status, s2s close, \

@@ -121,7 +121,8 @@ mod tests {
         assert!(!of_the_account.iter().any(|feature| feature == ns::VERSION), "{own}");
         assert_eq!(juliet.ask("get", Some("juliet@example.com"), INFO).await, own);
         assert_eq!(juliet.ask("get", None, ITEMS).await, ITEMS);
-        let service = "<item jid='upload.example.com' name='HTTP File Upload'/>";
+        let service = "<item jid='conference.example.com' name='Rooms'/>\
+            <item jid='muclight.example.com' name='MUC Light'/><item jid='upload.example.com' name='HTTP File Upload'/>";
         let items = ITEMS.replace("/>", &format!(">{service}</query>"));
         assert_eq!(juliet.ask("get", Some("example.com"), ITEMS).await, items);
     }

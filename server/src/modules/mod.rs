@@ -13,9 +13,11 @@ mod delegation;
 mod disco;
 mod events;
 mod federated_presence;
+mod inbox;
 mod last_activity;
 mod legacy_session;
 mod mam;
+mod muc;
 mod offline;
 mod ping;
 mod presence;
@@ -40,6 +42,7 @@ use crate::config::Config;
 use crate::directory::Directory;
 use crate::events::BestEffortEvents;
 use crate::module_registry::{Module, ModuleRegistry, RegistryBuilder};
+use crate::muc::Rooms;
 use crate::storage::Store;
 use crate::uploads::Uploads;
 
@@ -51,6 +54,7 @@ pub struct Parts {
     pub live: Arc<ArcSwap<Config>>,
     pub store: Arc<dyn Store>,
     pub directory: Arc<Directory>,
+    pub rooms: Arc<Rooms>,
     pub uploads: Arc<Uploads>,
     /// Where there is an event stream: what it learns of what passes.
     pub events: Option<Arc<BestEffortEvents>>,
@@ -103,6 +107,8 @@ pub fn install(parts: &Parts) -> Result<ModuleRegistry, Vec<String>> {
     // Without a port nothing could be put into a slot.
     let uploads = on.upload.enabled && !parts.config.listen.http.is_empty();
     add(uploads, Arc::new(upload::Upload { live: live(), uploads: parts.uploads.clone() }));
+    add(true, Arc::new(muc::Muc { config: parts.config.clone(), rooms: parts.rooms.clone() }));
+    add(on.inbox.enabled && on.mam.enabled, Arc::new(inbox::Inbox { live: live() }));
     add(true, Arc::new(legacy_session::LegacySession));
     add(true, Arc::new(stream_management::StreamManagement));
     add(on.csi.enabled, Arc::new(csi::Csi));

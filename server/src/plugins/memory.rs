@@ -5,6 +5,7 @@
 
 mod files;
 mod outbox;
+mod rooms;
 mod roster;
 mod state;
 mod upgrade;
@@ -97,6 +98,17 @@ impl Memory {
     /// How many rows of rosters have been read.
     pub fn count_roster_rows(&self) -> usize {
         self.roster_rows.load(Ordering::Relaxed)
+    }
+
+    fn save_in(&self, state: &mut State, drafts: Vec<Draft>) -> Result<Vec<MessageId>, StoreError> {
+        drafts.iter().try_for_each(Draft::check)?;
+        let Some(gate) = &self.gate else {
+            return Ok(drafts.into_iter().map(|draft| state.save(draft)).collect());
+        };
+        gate.admit()?;
+        let (ids, (rows, bytes)) = state.save_with_events(drafts, now());
+        gate.put(rows, bytes);
+        Ok(ids)
     }
 
     async fn change<T>(
@@ -359,16 +371,7 @@ impl Store for Memory {
     }
 
     fn save<'a>(&'a self, drafts: Vec<Draft>) -> StoreFut<'a, Vec<MessageId>> {
-        Box::pin(self.change(|state| {
-            drafts.iter().try_for_each(Draft::check)?;
-            let Some(gate) = &self.gate else {
-                return Ok(drafts.into_iter().map(|draft| state.save(draft)).collect());
-            };
-            gate.admit()?;
-            let (ids, (rows, bytes)) = state.save_with_events(drafts, now());
-            gate.put(rows, bytes);
-            Ok(ids)
-        }))
+        Box::pin(self.change(|state| self.save_in(state, drafts)))
     }
 
     fn health<'a>(&'a self) -> StoreFut<'a, ()> {

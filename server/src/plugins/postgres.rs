@@ -30,6 +30,7 @@ mod outbox;
 mod partitions;
 mod pool;
 mod read;
+mod rooms;
 mod rows;
 mod schema;
 mod spans;
@@ -136,6 +137,18 @@ impl Postgres {
         })
     }
 
+    async fn save_under(
+        &self,
+        fence: Option<Fence>,
+        drafts: Vec<Draft>,
+    ) -> Result<Vec<MessageId>, StoreError> {
+        drafts.iter().try_for_each(Draft::check)?;
+        let room = self.room(&drafts)?;
+        let (answer, answered) = oneshot::channel();
+        self.hand_over(Job::Save(Saving { drafts, fence, answer, room }))?;
+        answered.await.map_err(|_| StoreError::closed())?
+    }
+
     /// Refused when too much waits already: a database that is too slow must not fill the memory.
     fn hand_over(&self, job: Job) -> Result<(), StoreError> {
         self.jobs.try_send(job).map_err(|error| match error {
@@ -167,13 +180,7 @@ impl Store for Postgres {
     }
 
     fn save<'a>(&'a self, drafts: Vec<Draft>) -> StoreFut<'a, Vec<MessageId>> {
-        Box::pin(async move {
-            drafts.iter().try_for_each(Draft::check)?;
-            let room = self.room(&drafts)?;
-            let (answer, answered) = oneshot::channel();
-            self.hand_over(Job::Save(Saving { drafts, answer, room }))?;
-            answered.await.map_err(|_| StoreError::closed())?
-        })
+        Box::pin(self.save_under(None, drafts))
     }
 
     fn health<'a>(&'a self) -> StoreFut<'a, ()> {

@@ -30,6 +30,7 @@ mod packed;
 mod plan_once;
 mod read;
 mod readers;
+mod rooms;
 mod schema;
 mod text;
 pub mod tools;

@@ -37,6 +37,8 @@ enum AfterSave {
     Route(Jid),
     /// Only its sender's archive has it.
     SenderOnly(Verdict),
+    /// A service has taken it; its sender's other sessions get copies.
+    Copy,
 }
 
 impl Pending {
@@ -52,12 +54,16 @@ impl Pending {
         Pending::before(routed, AfterSave::SenderOnly(verdict))
     }
 
+    pub(super) fn for_copies(routed: RoutedStanza) -> Pending {
+        Pending::before(routed, AfterSave::Copy)
+    }
+
     fn before(routed: RoutedStanza, behind: AfterSave) -> Pending {
         let bytes = routed.stanza.payload.len_bytes() + 200;
         Pending { routed, behind, bytes }
     }
 
-    fn draft(&self) -> Option<Draft> {
+    pub(super) fn draft(&self) -> Option<Draft> {
         if self.routed.owners.is_empty() {
             return None;
         }
@@ -77,6 +83,9 @@ impl Router {
         let inbound: Option<Arc<Session>> = pending.routed.session().cloned();
         let bytes = pending.bytes;
         if let Some(session) = &inbound {
+            if !session.inbound.is_in_lane(0) {
+                Box::pin(session.inbound.change_lane(0)).await;
+            }
             session.inbound.begin(bytes);
         }
         if let Err(mpsc::error::SendError(pending)) = self.commits.send(pending).await {
@@ -133,6 +142,7 @@ impl Router {
         match behind {
             AfterSave::Deliver(to) => self.deliver(&routed, &to),
             AfterSave::Route(address) => self.deliver_to_route(&routed, &address),
+            AfterSave::Copy => self.copy_undelivered(&routed),
             AfterSave::SenderOnly(verdict) => drop(self.apply_verdict(&routed, verdict)),
         }
     }

@@ -1,6 +1,6 @@
 //! Stanzas inside stanzas (XEP-0297).
 
-use xmpp_core::{Element, Payload, Stanza, ns};
+use xmpp_core::{Element, Payload, Stanza, date, ns};
 
 /// `<NAME xmlns=NAMESPACE><forwarded>STANZA</forwarded></NAME>`, for constants that need no escaping.
 pub fn wrap(name: &'static str, namespace: &'static str, stanza: &Stanza) -> Payload {
@@ -28,4 +28,12 @@ pub fn as_stanza(element: &Element) -> Option<Stanza> {
     let mut xml = Vec::new();
     element.write(content, &mut xml);
     Stanza::read(&xml).ok()
+}
+
+/// `<forwarded/>` with the time at which the stanza came.
+pub fn with_delay(stanza: &Stanza, time: u64) -> Element {
+    let mut xml = Vec::new();
+    stanza.write_in(ns::CLIENT, &mut xml);
+    let delay = Element::new("delay", ns::DELAY).attr("stamp", date::format_utc(time));
+    Element::new("forwarded", ns::FORWARD).child(delay).children(Element::parse(&xml))
 }

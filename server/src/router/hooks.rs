@@ -18,10 +18,10 @@ pub use iq::{AnswerIq, Iq, IqResult, RegisterAccount, Registrant, Target};
 
 use crate::accounts::AccountInfo;
 use crate::config::Component;
-use crate::router::Router;
 use crate::router::routes::{Destination, Receipt, RouteEvent};
+use crate::router::{Handled, Router};
 use crate::session::{Delivery, Session};
-use crate::storage::{AccountNumber, Fut, MessageId, Millis, Owner, RemoteJidHash, Role};
+use crate::storage::{AccountNumber, Fut, MessageId, Millis, Owner, RemoteJidHash, Role, StoreFut};
 use crate::telemetry::traces::Span;
 
 /// A hook's answer: mostly at once, and only where a store must be asked, later.
@@ -310,6 +310,16 @@ pub trait OnRemote: Send + Sync {
     fn on_roster_push(&self, _owner: &BareJid, _query: &dyn Fn() -> Payload, _router: &Router) {}
 }
 
+/// The services that have rooms.
+pub trait OnRooms: Send + Sync {
+    /// A stanza for any address of such a service.
+    fn on_stanza<'a>(&'a self, routed: RoutedStanza, router: &'a Arc<Router>) -> Fut<'a, Handled>;
+    /// Called on the link's task, which never waits.
+    fn on_peer_message(&self, from: NodeId, message: &[u8], router: &Arc<Router>);
+    /// An account is about to be removed: the next one of its name is to inherit no affiliation.
+    fn on_account_removal<'a>(&'a self, account: &'a BareJid, router: &'a Arc<Router>) -> StoreFut<'a, ()>;
+}
+
 /// A session's life.
 pub trait OnSession: Send + Sync {
     /// Bound, before the client is told.
@@ -325,8 +335,8 @@ pub trait OnSession: Send + Sync {
     fn on_missed_push<'a>(&'a self, _session: &'a Arc<Session>, _router: &'a Arc<Router>) -> Answer<'a, ()> {
         Answer::Now(())
     }
-    /// It has lost its connection, and may be resumed (XEP-0198).
-    fn on_hibernate(&self, _session: &Arc<Session>, _router: &Arc<Router>) {}
+    /// It has broadcast this unavailable presence, or ends.
+    fn on_unavailable(&self, _session: &Session, _presence: &Stanza) {}
 
     /// It has a new connection.
     fn on_resume(&self, _session: &Arc<Session>, _router: &Arc<Router>) {}

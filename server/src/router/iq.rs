@@ -5,46 +5,16 @@ use std::sync::Arc;
 
 use cluster::SessionId;
 use parking_lot::Mutex;
-use xmpp_core::{Condition, Jid, Kind, Payload, Stanza, StanzaError, Type};
+use xmpp_core::{Condition, Jid, Payload, Stanza, StanzaError, Type};
 
 use super::hooks::{Iq, IqResult, RoutedStanza, Sender, Target, Verdict};
 use super::message::unavailable;
 use super::peers::{Audience, PeerMessage, SessionLocation};
 use super::{Handled, Router};
-use crate::module_registry::Service;
 use crate::session::{Delivery, Put, Session};
 use crate::storage::Fut;
 
 impl Router {
-    /// For an address beside a served domain's, at which a service stands.
-    pub(super) async fn to_service(
-        self: &Arc<Self>,
-        service: &Service,
-        mut routed: RoutedStanza,
-        to: Jid,
-    ) -> Handled {
-        if let Some(hook) = &service.stanzas {
-            match hook.on_received(&mut routed, self).get().await {
-                Verdict::Pass => {}
-                verdict => return self.archive_for_sender(routed, verdict).await,
-            }
-        }
-        match routed.stanza.kind {
-            Kind::Iq if to.is_domain() => self.iq(routed, to).await,
-            Kind::Presence => Handled::Now,
-            Kind::Iq | Kind::Message => self.apply_verdict(&routed, Verdict::Refuse(unavailable())),
-        }
-    }
-
-    /// The service that stands at an address, and its domain.
-    pub(super) fn service<'a>(&self, name: &'a str) -> Option<(&Service, &'a str)> {
-        let (label, domain) = name.split_once('.')?;
-        let service = self.modules().services.get(label)?;
-        // A served domain or a component of that name goes before it.
-        (self.is_served(domain) && !self.is_served(name) && !self.is_component(name))
-            .then_some((service, domain))
-    }
-
     pub(super) async fn iq(self: &Arc<Self>, routed: RoutedStanza, to: Jid) -> Handled {
         let is_request = matches!(routed.stanza.type_, Type::Get | Type::Set);
         if self.take_answer(&routed.stanza) {
@@ -71,7 +41,7 @@ impl Router {
         Handled::Now
     }
 
-    async fn reply(self: &Arc<Self>, routed: &RoutedStanza, result: IqResult) {
+    pub async fn reply(self: &Arc<Self>, routed: &RoutedStanza, result: IqResult) {
         match result {
             Ok(element) => {
                 let payload = element.map_or_else(Payload::empty, |element| Payload::from_element(&element));

@@ -24,6 +24,7 @@ pub mod quota;
 pub mod remote;
 pub mod routes;
 mod server_iqs;
+mod service;
 mod session_end;
 mod stanza_id;
 pub mod storable;
@@ -53,6 +54,7 @@ use peers::{PeerInvalidation, PeerState};
 use routes::Routes;
 pub use server_iqs::ExpectedAnswer;
 use server_iqs::ServerIqs;
+pub use service::Undecided;
 
 pub use stanza_id::StanzaIds;
 

@@ -167,6 +167,13 @@ impl Router {
         self.dispatch(&self.find_route(from, to)?, delivery)
     }
 
+    /// Is there a route that has no stream, or is far behind?
+    pub fn is_route_stalled(&self, from: &str, to: &str) -> bool {
+        self.find_route(from, to).is_ok_and(|address| {
+            self.cluster.find(&address.bare()).iter().any(|claim| claim.presence != Presence::Willing)
+        })
+    }
+
     /// Sends a broadcast, a probe or a push. Nobody is told where it does not arrive.
     pub fn notify_remote(&self, stanza: Stanza) {
         let _ = self.send_remote(&Arc::new(Delivery::copy(stanza, self.now(), None)));

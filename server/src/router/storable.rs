@@ -13,7 +13,9 @@ pub fn is_queued(stanza: &Stanza) -> bool {
     }
     stanza.payload.children().any(|child| {
         let says_nothing = match child.ns {
-            ns::CHAT_STATES | ns::HINTS => true,
+            ns::CHAT_STATES | ns::HINTS | ns::OCCUPANT_ID => true,
+            // The mark of a private message in a room.
+            ns::MUC_USER => child.raw().ends_with(b"/>"),
             ns::STANZA_ID => child.name == "origin-id" || child.name == "stanza-id",
             ns::CLIENT => child.name == "thread",
             _ => false,
@@ -27,8 +29,13 @@ pub fn is_queued(stanza: &Stanza) -> bool {
 pub fn is_archived(stanza: &Stanza) -> bool {
     let of_the_kind =
         stanza.kind == Kind::Message && matches!(stanza.type_, Type::None | Type::Normal | Type::Chat);
-    let forbidden = || forbids_storing(stanza) || stanza.payload.has("no-permanent-store", ns::HINTS);
-    of_the_kind && !forbidden() && stanza.payload.children().any(|child| says_something(child.name, child.ns))
+    of_the_kind && is_worth_archiving(stanza)
+}
+
+/// The same, whatever its type.
+pub fn is_worth_archiving(stanza: &Stanza) -> bool {
+    let is_forbidden = forbids_storing(stanza) || stanza.payload.has("no-permanent-store", ns::HINTS);
+    !is_forbidden && stanza.payload.children().any(|child| says_something(child.name, child.ns))
 }
 
 fn says_something(name: &str, of: &str) -> bool {

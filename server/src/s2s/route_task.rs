@@ -29,7 +29,7 @@ use crate::router::Router;
 use crate::router::routes::{Route, RouteEvent, Signal};
 use crate::storage::{MessageId, Millis, Write};
 use crate::streams::sender::{Attachment, Detached};
-use crate::streams::xml_stream::StreamEnd;
+use crate::streams::xml_stream::{RECEIVING_TIMEOUT, StreamEnd};
 
 const SECOND: Duration = Duration::from_secs(1);
 /// After so long without a stream nobody there is taken for available.
@@ -50,6 +50,8 @@ pub struct RouteTask {
     attempts: u32,
     failure: Failure,
     may_share: bool,
+    /// When its last stream ended, unless that ended in order.
+    broke: Option<Instant>,
     poison: PoisonSearch,
     stored_reached: Millis,
 }
@@ -76,6 +78,7 @@ impl RouteTask {
             attempts: 0,
             failure: Failure::NoMajority,
             may_share: true,
+            broke: None,
             poison,
             stored_reached: 0,
         };
@@ -125,7 +128,7 @@ impl RouteTask {
             }
             self.route.take_signal(Signal::Wanted);
             self.route.take_signal(Signal::Retry);
-            let attempt = attempt(self.s2s.clone(), self.pair.clone(), self.may_share);
+            let attempt = attempt(self.s2s.clone(), self.pair.clone(), self.may_share, self.broke);
             match self.meanwhile(&mut outage, Box::pin(attempt)).await? {
                 Ok(stream) => return Some(stream),
                 Err(failure) => self.fail(failure),
@@ -348,6 +351,7 @@ impl RouteTask {
             // Showing presence anew is what the next stream would carry: two servers are not to chase each other.
             self.attempts = self.attempts.max(u32::from(opened.elapsed() < SHORT_PAUSE));
         }
+        self.broke = (!end.is_orderly()).then(Instant::now);
         self.failure = end.into();
         self.router.detach_route(&self.route, unconfirmed, &self.failure.to_error(&self.pair.theirs)).await;
         if self.route.has_signal(Signal::End) {
@@ -384,12 +388,20 @@ impl Outage {
 }
 
 /// A stream that the other server opened for both directions, else one to share, else a new one.
-async fn attempt(s2s: Arc<S2s>, pair: Pair, may_share: bool) -> Result<Arc<StreamHandle>, Failure> {
+async fn attempt(
+    s2s: Arc<S2s>,
+    pair: Pair,
+    may_share: bool,
+    broke: Option<Instant>,
+) -> Result<Arc<StreamHandle>, Failure> {
     if s2s.config().s2s.policy(pair.theirs.as_str()) == Policy::Refuse {
         return Err(Failure::Policy);
     }
     let mut streams = s2s.domains.streams_of(&pair.theirs);
     streams.retain(|stream| !stream.control.is_closing());
+    // Theirs may be behind the same cut, which it outlasts only while nothing of ours waits in it.
+    let cut = broke.filter(|broke| broke.elapsed() < RECEIVING_TIMEOUT);
+    streams.retain(|stream| !stream.is_incoming || Some(stream.since) > cut);
     let theirs =
         streams.iter().rfind(|stream| stream.is_incoming && stream.is_bidi && stream.find(&pair).is_some());
     let is_crowded = may_share && streams.iter().filter(|stream| !stream.is_incoming).count() >= OWN_STREAMS;

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use xmpp_core::Stanza;
+use xmpp_core::{Jid, Stanza};
 
 use crate::storage::{MessageId, Millis};
 use crate::telemetry::traces::TraceContext;
@@ -19,6 +19,7 @@ pub struct Delivery {
     pub copy: bool,
     /// It was asked for, and is given whether or not the session was given the same message before.
     pub asked_for: bool,
+    pub addressing: Addressing,
     /// About what it weighs in a queue.
     pub bytes: u32,
     /// The spans of its delivery begin when it is put into mailboxes.
@@ -27,6 +28,24 @@ pub struct Delivery {
     taken: AtomicBool,
     /// What it is a copy of, where that is not saved: who took the copy has it.
     original: Option<Arc<Delivery>>,
+}
+
+/// The `to` with which a stanza is written. A room's stanza is made once for all who read it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Addressing {
+    AsItIs,
+    FullJid,
+    BareJid,
+}
+
+impl Addressing {
+    pub fn write(self, stanza: &Stanza, reader: &Jid, out: &mut Vec<u8>) {
+        match self {
+            Addressing::AsItIs => stanza.write(out),
+            Addressing::FullJid => stanza.write_to(reader, out),
+            Addressing::BareJid => stanza.write_to(&reader.to_bare(), out),
+        }
+    }
 }
 
 impl Delivery {
@@ -39,6 +58,7 @@ impl Delivery {
             time,
             copy: false,
             asked_for: false,
+            addressing: Addressing::AsItIs,
             bytes,
             trace: TraceContext::default(),
             taken: AtomicBool::new(false),
@@ -61,6 +81,14 @@ impl Delivery {
     /// An archive's result; `id` where the message still waits for the account: it is taken by this too.
     pub fn result(stanza: Stanza, time: Millis, id: Option<MessageId>) -> Delivery {
         Delivery { saved: id, copy: true, asked_for: true, ..Delivery::new(stanza, time) }
+    }
+
+    pub fn of_room(stanza: Stanza, time: Millis, addressing: Addressing) -> Delivery {
+        Delivery { addressing, copy: true, ..Delivery::new(stanza, time) }
+    }
+
+    pub fn is_of_room(&self) -> bool {
+        self.addressing != Addressing::AsItIs
     }
 
     pub fn traced(self, trace: TraceContext) -> Delivery {

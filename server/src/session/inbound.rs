@@ -9,6 +9,8 @@ use tokio::sync::Notify;
 pub struct Inbound {
     /// Handled stanzas: 0198's `h` from the moment it counts.
     handled: AtomicU32,
+    /// The queue in which the pending stanzas are: 0 for the commit's, else a room's.
+    lane: AtomicU32,
     pending: AtomicUsize,
     pending_bytes: AtomicUsize,
     /// Told when `pending` goes down.
@@ -16,7 +18,17 @@ pub struct Inbound {
 }
 
 impl Inbound {
-    /// A stanza went to the committing task.
+    pub fn is_in_lane(&self, lane: u32) -> bool {
+        self.lane.load(Ordering::Relaxed) == lane
+    }
+
+    /// Each queue decides in order, and two do not: before another one is used, the last has to be done.
+    pub async fn change_lane(&self, lane: u32) {
+        self.until_empty().await;
+        self.lane.store(lane, Ordering::Relaxed);
+    }
+
+    /// A stanza went into the queue.
     pub fn begin(&self, bytes: usize) {
         self.pending_bytes.fetch_add(bytes, Ordering::AcqRel);
         self.pending.fetch_add(1, Ordering::AcqRel);

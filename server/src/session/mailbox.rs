@@ -108,6 +108,28 @@ impl Session {
         }
     }
 
+    /// Puts the first of these, as many as there is room for, and says how many. They fill less than the half that is for
+    /// what the session asks for, so that neither its end nor a late answer comes of them (delivery: room-followers).
+    pub fn offer(&self, deliveries: &[Arc<Delivery>]) -> usize {
+        let mut state = self.state.lock();
+        if state.end.is_some() || state.transfer.is_some() {
+            return 0;
+        }
+        let (queued, mut bytes, mut count) = (self.bounds.queued_bytes.load(Ordering::Relaxed), 0, 0);
+        for delivery in deliveries {
+            if state.queue.len() >= self.bounds.stanzas / 3 || queued + bytes > self.bounds.bytes / 3 {
+                break;
+            }
+            count += 1;
+            if state.record_delivered(delivery) {
+                bytes += delivery.bytes as usize;
+                self.push(&mut state, delivery.clone());
+            }
+        }
+        self.count_queued(bytes);
+        count
+    }
+
     /// As `put_waiting`, for what is to be read only when there is room. `read` may give something that
     /// is kept until what it read is in the mailbox: a lock.
     pub async fn put_when_room<G>(&self, read: impl FnOnce() -> Option<(Arc<Delivery>, G)>) -> Put {

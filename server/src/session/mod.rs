@@ -33,7 +33,7 @@ use ids::Ids;
 use live_buffer::LiveBuffer;
 use transfer::Transfer;
 
-pub use delivery::Delivery;
+pub use delivery::{Addressing, Delivery};
 pub use inbound::Inbound;
 pub use lists::Pushed;
 pub use mailbox::{MailboxBounds, Put};

@@ -82,6 +82,10 @@ impl StoreError {
         StoreError::Conflict(format!("the lease of {job} is not held any more: another does this now"))
     }
 
+    pub fn fence_passed() -> StoreError {
+        StoreError::Conflict("another node has claimed the room".to_owned())
+    }
+
     /// What is in the catalogue of the cold archive is not what the change came from.
     pub fn cold_changed() -> StoreError {
         StoreError::Conflict("the archives changed while a file of them was written".to_owned())

@@ -7,7 +7,7 @@ use xmpp_core::{BareJid, Jid};
 
 use super::subscription::{Effect, Standing, Verb};
 use super::{
-    AccountNumber, ColdChange, Deleted, File, FileQuota, Lease, MessageId, Millis, OutboxPosition,
+    AccountNumber, ColdChange, Deleted, File, FileQuota, Lease, MessageId, Millis, OutboxPosition, RoomWrite,
     RosterItem, RosterLimits, RosterVersion,
 };
 
@@ -170,6 +170,8 @@ pub enum Write {
         limit: u32,
     },
 
+    Room(RoomWrite),
+
     /// Changes the catalogue of the cold archive. A store without one refuses.
     Cold(ColdChange),
 
@@ -196,4 +198,10 @@ pub enum Written {
         last: Option<MessageId>,
         entries: u64,
     },
+}
+
+impl Write {
+    pub fn removes_account(&self) -> bool {
+        matches!(self, Write::RemoveAccount { .. } | Write::Room(RoomWrite::Remove { .. }))
+    }
 }

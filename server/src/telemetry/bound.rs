@@ -66,6 +66,14 @@ words! {
         MaxFileBytes = "max_file_bytes",
         FilesPerDay = "files_per_day",
         BytesPerDay = "bytes_per_day",
+        RoomsPerDay = "rooms_per_day",
+        RoomsPerSession = "rooms_per_session",
+        Occupants = "occupants",
+        Affiliations = "affiliations",
+        CatchUp = "catch_up",
+        MessageBytes = "message_bytes",
+        MessagesPerSecond = "messages_per_second",
+        InvitationsPerMinute = "invitations_per_minute",
     }
 }
 

@@ -22,6 +22,7 @@ use super::labels::{Login, Queue, SessionState, StoreFailure};
 use super::page::{self, Page};
 use super::plugins::Plugins;
 use super::remote::RemoteMetrics;
+use super::rooms::RoomMetrics;
 use super::{otlp, process};
 use crate::config::Mechanism;
 use crate::storage::cache::{CacheAction, CacheOutcome};
@@ -67,6 +68,7 @@ pub struct Metrics {
     /// Of the cluster.
     pub cluster: ClusterMetrics,
     pub remote: RemoteMetrics,
+    pub rooms: RoomMetrics,
     pub spans_exported: Counter,
     pub spans_lost: Counter,
     /// When each certificate expires, in seconds since 1970, by its file.
@@ -103,6 +105,7 @@ impl Default for Metrics {
             events: Arc::default(),
             cluster: ClusterMetrics::default(),
             remote: RemoteMetrics::default(),
+            rooms: RoomMetrics::default(),
             spans_exported: Counter::default(),
             spans_lost: Counter::default(),
             certificate_expiry: Mutex::default(),
@@ -258,6 +261,7 @@ impl Collector for Metrics {
         let mut page = Page(encoder);
         self.traffic(&mut page)?;
         self.remote.write_metrics(&mut page)?;
+        self.rooms.write_metrics(&mut page)?;
         self.store(&mut page)?;
         self.cold_archive(&mut page)?;
         self.events.write_metrics(&mut page)?;

@@ -22,4 +22,5 @@ mod page;
 pub mod plugins;
 mod process;
 pub mod remote;
+pub mod rooms;
 pub mod traces;

@@ -2,12 +2,12 @@
 import asyncio
 import os
 import re
-import shutil
 import subprocess
 import tempfile
 from pathlib import Path
 
 from harness import processes
+from harness.screens import Profanity
 from harness.slix import Slixmpp
 
 from . import check
@@ -48,48 +48,6 @@ async def go_sendxmpp_sends_and_listens(fixture):
     return f"it printed {printed.strip()!r}"
 
 
-class Profanity:
-    """profanity on a screen of tmux."""
-
-    def __init__(self, folder, certificates):
-        self.folder = folder
-        trusted = folder / "trusted"
-        trusted.mkdir()
-        shutil.copy(certificates.ca, trusted / "ca.pem")
-        subprocess.run(["openssl", "rehash", trusted], check=True, capture_output=True, timeout=PATIENCE)
-        settings = folder / ".config" / "profanity"
-        settings.mkdir(parents=True)
-        (settings / "profrc").write_text(f"[connection]\ntls.certpath={trusted}\n[ui]\nsplash=false\n")
-
-    def start(self):
-        environment = f"HOME={self.folder} XDG_CONFIG_HOME= XDG_DATA_HOME= LC_ALL=C.UTF-8"
-        # In the foreground of its own server, which ends with it.
-        self._tmux("-f", "/dev/null", "new-session", "-d", "-x", "150", "-y", "50", f"env {environment} profanity")
-
-    def _tmux(self, *arguments):
-        run = subprocess.run(["tmux", "-S", self.folder / "tmux", *arguments], capture_output=True, text=True,
-                             timeout=PATIENCE)
-        assert run.returncode == 0, f"tmux {arguments[0]}: {run.stderr}"
-        return run.stdout
-
-    def type(self, line):
-        self._tmux("send-keys", "-l", line)
-        self._tmux("send-keys", "Enter")
-
-    def screen(self):
-        return self._tmux("capture-pane", "-p")
-
-    async def shows(self, text):
-        until = asyncio.get_running_loop().time() + PATIENCE
-        while text not in self.screen():
-            if asyncio.get_running_loop().time() > until:
-                raise AssertionError(f"profanity does not show {text!r} but\n{self.screen()}")
-            await asyncio.sleep(0.1)
-
-    def end(self):
-        subprocess.run(["tmux", "-S", self.folder / "tmux", "kill-server"], capture_output=True, timeout=PATIENCE)
-
-
 @check
 async def profanity_on_its_screen(fixture):
     """profanity connects with verified TLS, sends a line to slixmpp, and shows the answer; a subscription request
@@ -97,16 +55,11 @@ async def profanity_on_its_screen(fixture):
     romeo, juliet = await fixture.accounts("romeo", "juliet")
     server = fixture.server
     with tempfile.TemporaryDirectory(dir=server.folder) as folder:
-        profanity = Profanity(Path(folder), server.certificates)
+        profanity = Profanity(Path(folder))
         async with Slixmpp(server, juliet, "balcony") as balcony:
             await balcony.appear()
             try:
-                profanity.start()
-                await profanity.shows("Profanity")
-                profanity.type(f"/connect {romeo.jid} server {server.address} port {server.starttls} tls force")
-                await profanity.shows("Enter password")
-                profanity.type(romeo.password)
-                await profanity.shows("logged in successfully")
+                await profanity.log_in(server, romeo)
                 profanity.type(f"/msg {juliet.jid} But soft, what light")
                 heard = await balcony.hears("But soft, what light")
                 await balcony.say(heard.sender, "Ay me!")

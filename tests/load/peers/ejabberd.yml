@@ -1,5 +1,5 @@
 # ejabberd for the comparison: the modules of Debian's default configuration that correspond to what the other two
-# run (an archive only where `compare` fills one in, no PEP, no rooms), without shapers. All else is as shipped; the database is its own (Mnesia).
+# run (an archive only where `compare` fills one in, no PEP), without shapers. All else is as shipped; the database is its own (Mnesia).
 # @DIR@, @ADDRESS@, @PORT@, @DIRECT@ and @PEM@ are filled in by `compare`.
 loglevel: info
 hosts: [localhost]
@@ -20,6 +20,7 @@ modules:
   mod_client_state: {}
   mod_disco: {}
   mod_last: {}
+  mod_muc: {max_users: 20000, default_room_options: {max_users: 20000, mam: true}}
   mod_offline: {access_max_user_messages: max_user_offline_messages}
   mod_ping: {}
   mod_privacy: {}

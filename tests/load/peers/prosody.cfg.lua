@@ -1,5 +1,5 @@
 -- Prosody for the comparison: the modules of Debian's default configuration that correspond to what the other two
--- run (an archive only where `compare` fills one in, no PEP, no rooms), without bandwidth limits. All else is as shipped.
+-- run (an archive only where `compare` fills one in, no PEP), without bandwidth limits. All else is as shipped.
 -- @DIR@, @PORT@, @DIRECT@, @CERTIFICATE@ and @KEY@ are filled in by `compare`.
 run_as_root = true
 pidfile = "@DIR@/prosody.pid"
@@ -24,3 +24,6 @@ ssl = { certificate = "@CERTIFICATE@"; key = "@KEY@" }
 c2s_direct_tls_ssl = { certificate = "@CERTIFICATE@"; key = "@KEY@" }
 
 VirtualHost "localhost"
+
+Component "conference.localhost" "muc"
+modules_enabled = { @MUC_MAM@ }

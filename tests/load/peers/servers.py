@@ -21,7 +21,7 @@ ARCHIVES = {
     "prosody": {
         None: "",
         "internal": "",
-        "sqlite": 'storage = { archive = "sql" }; sql = { driver = "SQLite3"; database = "prosody.sqlite" }',
+        "sqlite": 'storage = { archive = "sql"; muc_log = "sql" }; sql = { driver = "SQLite3"; database = "prosody.sqlite" }',
     },
     "ejabberd": {
         None: "",
@@ -126,7 +126,7 @@ class Server:
         values = {"DIR": self.folder, "ADDRESS": self.address, "PORT": self.port, "DIRECT": self.direct,
                   "SAVE": self.save, "CERTIFICATE": self.paths["crt"], "KEY": self.paths["key"],
                   "PEM": self.paths["pem"], "ARCHIVE": ARCHIVES[self.kind][self.archive],
-                  "MAM": '"mam";' if self.archive else "",
+                  "MAM": '"mam";' if self.archive else "", "MUC_MAM": '"muc_mam"' if self.archive else "",
                   "EVENTS": f'\n[storage.kafka]\nbrokers = ["{self.broker.address}"]\n' if self.broker else ""}
         if self.database:
             values |= {"URL": self.database.url, "DATABASE_PORT": self.database.port,

@@ -21,7 +21,7 @@ use tokio::time::timeout;
 use error::{LoadError, Result};
 use measure::report::Report;
 use options::Output;
-use workloads::{archive, chat, idle, login, many_to_one, offline, presence, register, roster};
+use workloads::{archive, chat, idle, login, many_to_one, offline, presence, register, room, roster};
 
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
@@ -53,6 +53,8 @@ enum Workload {
     Login(login::Login),
     /// Users change their presence, and their contacts are told.
     Presence(presence::Presence),
+    /// Sessions join a room, and some write to all (XEP-0045).
+    Room(room::Room),
     /// Store messages for absent accounts, then collect them.
     Offline(offline::Offline),
     /// Fill archives, then read them page by page (XEP-0313).
@@ -113,6 +115,7 @@ impl Workload {
             Workload::ManyToOne(options) => Some(&options.output),
             Workload::Login(options) => Some(&options.output),
             Workload::Presence(options) => Some(&options.output),
+            Workload::Room(options) => Some(&options.output),
             Workload::Offline(options) => Some(&options.output),
             Workload::Archive(options) => Some(&options.output),
             Workload::Idle(options) => Some(&options.output),
@@ -128,6 +131,7 @@ impl Workload {
             Workload::ManyToOne(options) => many_to_one::run(options).await.map(Some),
             Workload::Login(options) => login::run(options).await.map(Some),
             Workload::Presence(options) => presence::run(options).await.map(Some),
+            Workload::Room(options) => room::run(options).await.map(Some),
             Workload::Offline(options) => offline::run(options).await.map(Some),
             Workload::Archive(options) => archive::run(options).await.map(Some),
             Workload::Idle(options) => idle::run(options).await.map(Some),

@@ -36,7 +36,11 @@ pub struct Template {
 impl Template {
     /// A chat message of `size` bytes, or as near to it as its address allows.
     pub fn message(to: &str, run: u32, flow: u32, size: usize) -> Template {
-        let head = format!("<message to='{to}' type='chat' id='{run:08x}-{flow:x}-");
+        Template::of_type("chat", to, run, flow, size)
+    }
+
+    pub fn of_type(type_: &str, to: &str, run: u32, flow: u32, size: usize) -> Template {
+        let head = format!("<message to='{to}' type='{type_}' id='{run:08x}-{flow:x}-");
         let id_at = head.len();
         let mut template = Template::new(format!("{head}{:016x}'><body>", 0), run, flow, Some(id_at));
         let tail = "</body></message>";

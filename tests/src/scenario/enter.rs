@@ -5,10 +5,9 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;
 use server::config::TlsMode;
-use tokio::time::sleep;
 
 use super::run::{Done, Run, unexpected};
-use crate::actor::{Managed, SM};
+use crate::actor::{Managed, SM, is_presence};
 use crate::test_server::PASSWORD;
 use crate::xml::{self, Heard, Node, STREAM};
 
@@ -85,13 +84,7 @@ impl Run {
         }
         let priority = priority.map(|p| format!("<priority>{p}</priority>")).unwrap_or_default();
         self.say(name, &format!("<presence>{priority}</presence>")).await?;
-        sleep(self.server.step()).await;
-        // Everybody who is there may have heard of it. What is not presence stays.
-        let names: Vec<String> = self.roles.keys().cloned().collect();
-        for name in names {
-            self.pass_over_presence(&name).await?;
-        }
-        Ok(())
+        self.all_pass_over(is_presence).await
     }
 
     pub(super) async fn enable_management(&mut self, name: &str, resume: bool) -> Done {

@@ -51,7 +51,7 @@ impl Run {
     }
 
     /// As `next`, without what a server with stream management may ask at any time.
-    async fn next_but_requests(&mut self, name: &str) -> Result<Option<Heard>, String> {
+    pub(super) async fn next_but_requests(&mut self, name: &str) -> Result<Option<Heard>, String> {
         loop {
             match self.next(name).await? {
                 Some(heard) if asks_for_acknowledgement(&heard) => {}
@@ -207,15 +207,24 @@ impl Run {
         Err("the server does not close the connection".into())
     }
 
-    /// Takes the presence that has come; everything else stays where it is.
-    pub(super) async fn pass_over_presence(&mut self, name: &str) -> Done {
+    /// Everybody who is there may have heard of the last step.
+    pub(super) async fn all_pass_over(&mut self, is_meant: fn(&Node) -> bool) -> Done {
+        tokio::time::sleep(self.server.step()).await;
+        let names: Vec<String> = self.roles.keys().cloned().collect();
+        for name in names {
+            self.take_out(&name, is_meant).await?;
+        }
+        Ok(())
+    }
+
+    /// Everything else that has come stays where it is.
+    async fn take_out(&mut self, name: &str, is_meant: fn(&Node) -> bool) -> Done {
         if self.role(name)?.connection.is_none() {
             return Ok(());
         }
         let mut kept = Vec::new();
         while let Some(heard) = self.connection(name)?.next(MOMENT).await? {
-            let presence = matches!(&heard, Heard::Element(node) if is_presence(node));
-            if !presence {
+            if !matches!(&heard, Heard::Element(node) if is_meant(node)) {
                 kept.push(heard);
             } else if let Some(managed) = &mut self.role(name)?.managed {
                 managed.received += 1;

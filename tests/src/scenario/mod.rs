@@ -9,6 +9,7 @@ mod enter;
 mod expect;
 mod parse;
 mod pattern;
+mod rooms;
 mod run;
 mod step;
 mod words;

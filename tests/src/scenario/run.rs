@@ -182,6 +182,8 @@ impl Run {
             Act::EnableCarbons => self.request(name, "set", "<enable xmlns='urn:xmpp:carbons:2'/>").await,
             Act::FetchRoster => self.request(name, "get", "<query xmlns='jabber:iq:roster'/>").await,
             Act::FetchBlockList => self.request(name, "get", "<blocklist xmlns='urn:xmpp:blocking'/>").await,
+            Act::EnterRoom(room) => self.enter_room(name, room).await,
+            Act::ConfigureRoom(phrase) => self.configure_room(name, phrase).await,
             Act::Send { block, how } => self.send(name, block, *how).await,
             Act::Receive { patterns, mode } => self.receive(name, patterns, *mode).await,
             Act::ReceiveNothing => self.receive_nothing(name).await,

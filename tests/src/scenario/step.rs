@@ -61,6 +61,9 @@ pub enum Act {
     EnableCarbons,
     FetchRoster,
     FetchBlockList,
+    EnterRoom(String),
+    /// The room, and a `FIELD=VALUE` for each field of its form.
+    ConfigureRoom(String),
     Send {
         block: Block,
         how: How,
@@ -219,6 +222,8 @@ fn act(phrase: &str, block: &mut Option<Block>) -> Result<Act, String> {
         ("enables", "carbons") => Ok(Act::EnableCarbons),
         ("fetches", "the roster") => Ok(Act::FetchRoster),
         ("fetches", "the block list") => Ok(Act::FetchBlockList),
+        ("enters", room) => Ok(Act::EnterRoom(room.into())),
+        ("configures", room) => Ok(Act::ConfigureRoom(room.into())),
         ("sends", how) => Ok(Act::Send { how: send_how(how)?, block: taken(block)? }),
         ("receives", how) => receive(how, block),
         ("may", "receive") => receive("maybe", block),
@@ -246,6 +251,7 @@ fn singular(verb: &str) -> &str {
         ("are", "is"),
         ("enable", "enables"),
         ("fetch", "fetches"),
+        ("enter", "enters"),
         ("send", "sends"),
         ("receive", "receives"),
         ("disregard", "disregards"),

@@ -2,7 +2,7 @@
 
 use server::retention;
 use server::storage::archive::{End, Filter, Keep};
-use server::storage::{Archive, Job, Leases, MessageId, OfflineQueue, Store, Write};
+use server::storage::{Archive, Job, Leases, MessageId, OfflineQueue, RoomStore, RoomWrite, Store, Write};
 use xmpp_core::BareJid;
 
 use crate::fixture::*;
@@ -107,4 +107,27 @@ async fn files_that_no_domain_keeps_go_as_a_whole() {
         let (objects, known) = fixture.objects().await;
         assert_eq!(objects, known);
     }
+}
+
+#[tokio::test]
+async fn a_message_that_is_retracted_in_its_file_is_read_as_its_tombstone() {
+    let fixture = Fixture::new(Kind::Sqlite).await;
+    let (cold, jid) = (&fixture.cold, BareJid::parse("hall@conference.example.com").expect("an address"));
+    cold.write(Write::Room(RoomWrite::Create { jid: jid.clone(), time: 1, items: vec![] }))
+        .await
+        .expect("writes");
+    let claim = async || cold.claim_rooms(std::slice::from_ref(&jid)).await.expect("claims").remove(0);
+    let fence = claim().await.fence;
+    let mut said = draft((fence.room, fence.room), 0, fixture.now - 1);
+    said.stanza = "<message type='groupchat'><body>Villain</body></message>".into();
+    let id = cold.save_for_room(fence, vec![said; 600]).await.expect("saves")[0];
+    let newest = claim().await.newest;
+    fixture.move_older(0).await;
+    assert!(fixture.entries().await.iter().any(|entry| entry.id == id));
+    assert_eq!(claim().await.newest, newest);
+    cold.write(Write::Room(RoomWrite::Retract { fence, id, tombstone: "<message/>".into() }))
+        .await
+        .expect("writes");
+    let read = all(&**cold, fence.room, &Filter::default(), End::Oldest, 500).await;
+    assert!(read[0].2 == "<message/>" && read[1].2.contains("Villain"), "{:?}", &read[..2]);
 }

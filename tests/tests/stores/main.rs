@@ -10,6 +10,7 @@ mod leases;
 mod messages;
 mod nodes;
 mod outbox;
+mod rooms;
 mod rosters;
 mod subscriptions;
 mod texts;

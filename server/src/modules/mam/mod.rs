@@ -1,29 +1,27 @@
 //! Message archives (XEP-0313) with preferences (XEP-0441): what an account sends and receives is kept, and
 //! read again a page at a time.
 
-mod page;
 mod preferences;
-mod query;
 mod resent;
 mod retries;
 
 use std::sync::Arc;
 
 use arc_swap::ArcSwap;
-use xmpp_core::{Jid, StanzaError, date, ns};
+use xmpp_core::{Jid, StanzaError, ns};
 
 use crate::accounts::AccountInfo;
+use crate::archive::{self, Source};
 use crate::config::Config;
 use crate::module_registry::{Module, RegistryBuilder, Scope};
+use crate::router::Router;
 use crate::router::hooks::{
     Answer, AnswerIq, Iq, IqResult, OnReceived, OnSent, RoutedStanza, Target, Verdict,
 };
 use crate::router::storable::is_archived;
-use crate::router::{Router, stanza_error};
-use crate::storage::archive::{End, Filter, RemoteJidHash};
+use crate::storage::archive::RemoteJidHash;
 use resent::Resent;
 use retries::Retries;
-use xmpp_core::Element;
 
 pub struct Mam {
     live: Arc<ArcSwap<Config>>,
@@ -103,27 +101,17 @@ impl AnswerIq for Mam {
             }
         };
         match (iq.query.name(), iq.is_set) {
-            ("query", false) => Answer::Now(Ok(Some(query::form(self.live.load().modules.mam.full_text)))),
-            ("query", true) => Answer::later(self.query(account, iq, router)),
-            ("metadata", false) => Answer::later(metadata(account, router)),
             ("prefs", false) => Answer::Now(Ok(Some(self.preferences(account)))),
             ("prefs", true) => Answer::later(self.set_preferences(account, &iq.query, router)),
-            _ => Answer::Now(Err(StanzaError::bad_request())),
+            _ => Answer::later(async move {
+                let session = iq.session.ok_or_else(StanzaError::service_unavailable)?;
+                let source = Source { number: account.number, jid: account.jid.clone(), room: None };
+                let config = self.live.load_full();
+                let (results, fin) =
+                    archive::answer(&source, &iq.query, iq.is_set, iq.from, &config.modules.mam, router)
+                        .await?;
+                archive::send_before(iq, session, results, fin)
+            }),
         }
     }
-}
-
-/// Section 5: the first and the last message.
-async fn metadata(account: &AccountInfo, router: &Router) -> IqResult {
-    let mut metadata = Element::new("metadata", ns::MAM);
-    for (name, end) in [("start", End::Oldest), ("end", End::Newest)] {
-        let filter = Filter::default();
-        let page = router.store.archived(account.number, &filter, end, 1).await;
-        for message in page.map_err(|error| stanza_error(&error))? {
-            let id = router.stanza_ids.encode(account.number, message.id);
-            let edge = Element::new(name, ns::MAM).attr("id", id);
-            metadata.push(edge.attr("timestamp", date::format_utc(message.time)));
-        }
-    }
-    Ok(Some(metadata))
 }

@@ -21,7 +21,8 @@ pub fn sent(session: &Session, stanza: &Stanza, to: &Jid, limit: usize, router: 
     let sees_anyway =
         session.is_available() && info.as_deref().is_some_and(|info| info.shows_presence_to(&to.bare()));
     let has_way = router.is_ours(to.domain()) || router.find_route(session.jid.domain(), to.domain()).is_ok();
-    if sees_anyway || !has_way || session.set_directed(to, true, limit) {
+    // Rooms know their sessions, and hear of each end by a hook.
+    if sees_anyway || !has_way || router.has_rooms_at(to.domain()) || session.set_directed(to, true, limit) {
         return Verdict::Pass;
     }
     router.metrics.refused(Bound::DirectedPresences);

@@ -199,6 +199,7 @@ async fn withdraw(session: &Session, stanza: &Stanza, router: &Arc<Router>) -> O
         }
         (presence, session.take_directed())
     };
+    router.modules().session.iter().for_each(|(_, hook)| hook.on_unavailable(session, stanza));
     for to in directed {
         let sees_anyway =
             presence.is_some() && info.as_ref().is_some_and(|i| i.shows_presence_to(&to.bare()));

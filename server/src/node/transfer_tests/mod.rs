@@ -11,6 +11,7 @@ mod presence;
 mod quorum;
 mod refused;
 mod rivals;
+mod rooms;
 mod servers;
 mod snapshot;
 

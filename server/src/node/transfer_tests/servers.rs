@@ -69,7 +69,7 @@ impl Servers {
                 table: Arc::new(SessionTable::seeded(1)),
                 events: on_server_runtime(arrivals.clone()),
             };
-            let member = Arc::new(Member::start(parts).await.expect("a member"));
+            let member = Arc::new(network.stalls_of(id).scope(Member::start(parts)).await.expect("a member"));
             network.attach(id, &member.answers());
             let receives: Arc<dyn MessageReceiver> = arrivals.clone();
             network.receive(id, &receives);
@@ -113,6 +113,7 @@ impl Servers {
     /// From one moment to the next. Its clients are no longer to be used.
     pub async fn kill(&self, node: usize) {
         self.network.kill(NodeId(node as u32 + 1));
+        self.nodes[node].rooms.stop();
         self.members[node].stop().await;
     }
 

@@ -39,13 +39,15 @@ pub struct Record {
     pub blocked: BTreeSet<Jid>,
     pub items: BTreeMap<String, BTreeMap<String, Bytes>>,
     pub waiting: BTreeSet<MessageId>,
+    /// Of a room.
+    pub epoch: u64,
 }
 
 /// A message row: it stays while an owner has an entry that waits or is archived.
 pub struct Kept {
     time: Millis,
     owners: Vec<Owner>,
-    stanza: Bytes,
+    pub stanza: Bytes,
 }
 
 impl Kept {
@@ -148,6 +150,7 @@ impl State {
             Write::DiscardEvents { bytes, before, limit } => {
                 Ok(Written::Deleted(self.outbox.discard(bytes, before, limit)))
             }
+            Write::Room(write) => self.write_room(write),
             Write::Cold(_) => Err(StoreError::no_catalogue()),
             Write::Under { lease, write } => {
                 leases.check(&lease)?;
@@ -252,7 +255,7 @@ impl State {
         }
     }
 
-    fn existing(&mut self, jid: &BareJid) -> Result<&mut Record, StoreError> {
+    pub(super) fn existing(&mut self, jid: &BareJid) -> Result<&mut Record, StoreError> {
         self.accounts.get_mut(jid).ok_or_else(|| StoreError::no_account(jid))
     }
 
@@ -261,7 +264,7 @@ impl State {
         jid.and_then(|jid| self.accounts.get_mut(jid)).ok_or_else(|| StoreError::no_owner(owner))
     }
 
-    fn create_account(
+    pub(super) fn create_account(
         &mut self,
         jid: BareJid,
         secrets: Vec<ScramSecret>,
@@ -281,13 +284,14 @@ impl State {
             blocked: BTreeSet::new(),
             items: BTreeMap::new(),
             waiting: BTreeSet::new(),
+            epoch: 0,
         };
         self.numbers.insert(number, jid.clone());
         self.accounts.insert(jid, record);
         Ok(Written::Account(number))
     }
 
-    fn remove_account(&mut self, jid: &BareJid) -> Result<Written, StoreError> {
+    pub(super) fn remove_account(&mut self, jid: &BareJid) -> Result<Written, StoreError> {
         let number = self.existing(jid)?.account.number;
         let effects = self.leave_rosters(jid);
         self.accounts.remove(jid);

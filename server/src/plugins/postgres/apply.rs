@@ -8,6 +8,7 @@ mod accounts;
 mod cold;
 mod files;
 mod items;
+mod rooms;
 mod roster;
 
 use std::sync::Arc;
@@ -305,6 +306,7 @@ async fn apply(connection: &mut PgConnection, named: &Named, write: Write) -> Re
         Write::DiscardEvents { bytes, before, limit } => {
             outbox::discard(connection, bytes, before, limit).await
         }
+        Write::Room(write) => rooms::apply(connection, named, write).await,
         Write::Cold(change) => cold::apply(connection, change).await,
         Write::Under { lease, .. } => Err(StoreError::lease_lost(lease.job.name()).into()),
     }

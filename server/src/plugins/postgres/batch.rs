@@ -3,7 +3,7 @@
 use sqlx::postgres::PgConnection;
 
 use crate::storage::outbox::{PackedRow, Packer};
-use crate::storage::{AccountNumber, Draft, Owner};
+use crate::storage::{AccountNumber, Draft, Fence, Owner};
 
 #[derive(Default)]
 pub struct Batch {
@@ -17,6 +17,8 @@ pub struct Batch {
     peers: Vec<i64>,
     /// What the event stream learns of them, where there is one.
     events: Vec<PackedRow>,
+    /// Of the rooms among the owners.
+    pub fences: Vec<Fence>,
 }
 
 /// What became of a batch.
@@ -32,14 +34,14 @@ const ARCHIVED: i16 = 2;
 const SENT: i16 = 4;
 const ALONE: i16 = 8;
 
-const SAVE: &str = "SELECT first, complete FROM meerkat_save($1, $2, $3, $4, $5, $6, $7, $8, $9, $10)";
+const SAVE: &str = "SELECT first, complete FROM meerkat_save(meerkat_fence($1, $11, $12), $2, $3, $4, $5, $6, $7, $8, $9, $10)";
 
 /// The place of the outbox's rows is drawn while the lock over ids is held.
 const SAVE_WITH_EVENTS: &str = "WITH saved AS MATERIALIZED (
-        SELECT first, complete FROM meerkat_save($1, $2, $3, $4, $5, $6, $7, $8, $9, $10)
+        SELECT first, complete FROM meerkat_save(meerkat_fence($1, $11, $12), $2, $3, $4, $5, $6, $7, $8, $9, $10)
     ), told AS (
         INSERT INTO outbox (first, events, content) SELECT saved.first, e.events, e.content
-        FROM saved, unnest($11::integer[], $12::bytea[]) WITH ORDINALITY AS e (events, content, place)
+        FROM saved, unnest($13::integer[], $14::bytea[]) WITH ORDINALITY AS e (events, content, place)
         ORDER BY e.place
     )
     SELECT first, complete FROM saved";
@@ -129,6 +131,8 @@ impl Batch {
         number: i64,
     ) -> Result<Saved, sqlx::Error> {
         let sql = if self.events.is_empty() { SAVE } else { SAVE_WITH_EVENTS };
+        let (rooms, epochs): (Vec<_>, Vec<_>) =
+            self.fences.iter().map(|fence| (fence.room.0 as i64, fence.epoch as i64)).unzip();
         let mut save = sqlx::query_as(sql)
             .bind(boot)
             .bind(node)
@@ -139,7 +143,9 @@ impl Batch {
             .bind(&self.places)
             .bind(&self.owners)
             .bind(&self.roles)
-            .bind(&self.peers);
+            .bind(&self.peers)
+            .bind(rooms)
+            .bind(epochs);
         if !self.events.is_empty() {
             let events: Vec<i32> = self.events.iter().map(|row| row.events as i32).collect();
             let contents: Vec<&[u8]> = self.events.iter().map(|row| row.content.as_slice()).collect();

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use sqlx::postgres::{PgDatabaseError, PgSeverity};
 
-use crate::storage::{Crowded, StoreError, StoreObserver};
+use crate::storage::{AccountNumber, Crowded, StoreError, StoreObserver};
 
 /// Why a write did not happen.
 pub enum Failure {
@@ -140,6 +140,12 @@ fn cause(error: &sqlx::Error) -> String {
     }
 }
 
+/// The rooms for whose sake a save was refused.
+pub fn fenced_rooms(error: &sqlx::Error) -> Option<Vec<AccountNumber>> {
+    let numbers = postgres(error).filter(|error| error.code() == FENCE_PASSED)?.detail()?;
+    numbers.split(',').map(|number| number.parse().ok().map(AccountNumber)).collect()
+}
+
 /// Is it the table of locks that is full, and not the machine's memory?
 pub fn is_out_of_locks(error: &sqlx::Error) -> bool {
     postgres(error)
@@ -167,6 +173,8 @@ fn hint(code: &str, message: &str) -> &'static str {
 
 /// Raised by meerkat_check_lease.
 const LEASE_LOST: &str = "MK002";
+/// Raised by meerkat_fence.
+const FENCE_PASSED: &str = "MK003";
 // https://www.postgresql.org/docs/15/errcodes-appendix.html
 const SERIALIZATION_FAILURE: &str = "40001";
 const DEADLOCK_DETECTED: &str = "40P01";

@@ -23,8 +23,13 @@ pub async fn status(options: &Options) -> Result<Status, StoreError> {
     .map_err(error)?;
     let mut counts = [0i64; 3];
     if schema.version > 0 {
-        let tables = ["account WHERE domain <> 'meerkat.invalid'", "message", "waiting"]
-            .map(|table| format!("(SELECT count(*) FROM {table})"));
+        let tables = [
+            "account WHERE domain <> 'meerkat.invalid'
+                AND NOT EXISTS (SELECT 1 FROM item WHERE owner = number AND collection = 'room')",
+            "message",
+            "waiting",
+        ]
+        .map(|table| format!("(SELECT count(*) FROM {table})"));
         let sql = sqlx::AssertSqlSafe(format!("SELECT ARRAY[{}]", tables.join(", ")));
         let found: Vec<i64> = sqlx::query_scalar(sql).fetch_one(&mut connection).await.map_err(error)?;
         counts.iter_mut().zip(found).for_each(|(count, found)| *count = found);

@@ -21,10 +21,12 @@ use tokio::time::{Instant, sleep, timeout};
 
 use super::batch::{Batch, Saved};
 use super::connect::{self, Options};
-use super::failure::{Meaning, meaning};
+use super::failure::{Meaning, fenced_rooms, meaning};
 use super::maintenance::Closing;
 use super::write_state::WriteState;
-use crate::storage::{Crowded, Draft, MessageId, Millis, Operation, Plugin, StoreError};
+use crate::storage::{
+    AccountNumber, Crowded, Draft, Fence, MessageId, Millis, Operation, Plugin, StoreError,
+};
 
 /// A commit has at most so many savings, messages or bytes of stanzas, and one saving more.
 const COMMIT_JOBS: usize = 512;
@@ -42,6 +44,7 @@ pub enum Job {
 
 pub struct Saving {
     pub drafts: Vec<Draft>,
+    pub fence: Option<Fence>,
     pub answer: Answer<Vec<MessageId>>,
     /// The bytes of the drafts, given back when they are committed.
     pub room: OwnedSemaphorePermit,
@@ -67,6 +70,8 @@ enum Unsaved {
     Known(StoreError),
     /// Nobody could say whether it is.
     InDoubt(StoreError),
+    /// Other nodes have claimed these rooms.
+    Fenced(Vec<AccountNumber>),
 }
 
 impl Writer {
@@ -153,10 +158,11 @@ impl Writer {
     async fn commit(&mut self, savings: Vec<Saving>) {
         let savings = self.admitted(savings);
         let drafts = savings.iter().flat_map(|saving| &saving.drafts);
-        let batch = match &self.options.outbox {
+        let mut batch = match &self.options.outbox {
             None => Batch::new(drafts),
             Some(_) => Batch::with_events(drafts),
         };
+        batch.fences = savings.iter().filter_map(|saving| saving.fence).collect();
         if batch.is_empty() {
             return savings.into_iter().for_each(|saving| answer_with(saving.answer, Ok(Vec::new())));
         }
@@ -178,6 +184,15 @@ impl Writer {
                     answer_with(saving.answer, Ok(ids));
                 }
                 return;
+            }
+            Err(Unsaved::Fenced(rooms)) => {
+                let (fenced, others): (Vec<_>, _) = savings
+                    .into_iter()
+                    .partition(|saving| saving.fence.is_some_and(|fence| rooms.contains(&fence.room)));
+                fenced
+                    .into_iter()
+                    .for_each(|saving| answer_with(saving.answer, Err(StoreError::fence_passed())));
+                return Box::pin(self.commit(others)).await;
             }
             Err(Unsaved::Known(error)) => error,
             Err(Unsaved::InDoubt(error)) => {
@@ -216,6 +231,9 @@ impl Writer {
                 }
                 Err(error) => error,
             };
+            if let Some(rooms) = fenced_rooms(&error) {
+                return Err(Unsaved::Fenced(rooms));
+            }
             match meaning(&error) {
                 Meaning::No => return Err(Unsaved::Known(options.named.error(&error))),
                 Meaning::Again => {}

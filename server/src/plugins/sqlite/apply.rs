@@ -7,6 +7,7 @@ mod accounts;
 mod cold;
 mod files;
 mod items;
+mod rooms;
 mod roster;
 pub mod sides;
 
@@ -92,7 +93,7 @@ impl Change {
     }
 
     pub fn removes_account(&self) -> bool {
-        matches!(self, Change::Write(write) if matches!(**write, Write::RemoveAccount { .. }))
+        matches!(self, Change::Write(write) if write.removes_account())
     }
 }
 
@@ -236,6 +237,7 @@ async fn apply_write(
         Write::DiscardEvents { bytes, before, limit } => {
             outbox::discard(connection, bytes, before, limit).await
         }
+        Write::Room(write) => rooms::apply(connection, named, write, removed).await,
         Write::Cold(change) => cold::apply(connection, change).await,
         Write::Under { lease, .. } => Err(StoreError::lease_lost(lease.job.name()).into()),
     }

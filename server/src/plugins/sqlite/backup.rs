@@ -99,9 +99,12 @@ pub async fn places(of: &Options) -> Result<Places, StoreError> {
 pub async fn accounts(of: &Options) -> Result<u64, StoreError> {
     let named = Named::new(&of.path, of.watch.clone());
     let mut connection = read(of, &named).await?;
-    let count = sqlx::query_scalar("SELECT count(*) FROM account WHERE domain <> 'meerkat.invalid'")
-        .fetch_one(&mut connection)
-        .await;
+    let count = sqlx::query_scalar(
+        "SELECT count(*) FROM account WHERE domain <> 'meerkat.invalid'
+                AND NOT EXISTS (SELECT 1 FROM item WHERE owner = number AND collection = 'room')",
+    )
+    .fetch_one(&mut connection)
+    .await;
     count.map(|count: i64| count as u64).map_err(|error| named.error(&error))
 }
 

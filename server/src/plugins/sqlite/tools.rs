@@ -25,7 +25,8 @@ pub async fn status(options: &Options) -> Result<Status, StoreError> {
     if schema.version > 0 {
         // What is past the indexed id has its owners beside it. What was taken lately may count once more.
         counts = sqlx::query_as::<_, (i64, i64, i64)>(
-            "SELECT (SELECT count(*) FROM account WHERE domain <> 'meerkat.invalid'),
+            "SELECT (SELECT count(*) FROM account WHERE domain <> 'meerkat.invalid'
+                AND NOT EXISTS (SELECT 1 FROM item WHERE owner = number AND collection = 'room')),
                     (SELECT count(*) FROM message WHERE owners <> x''),
                  (SELECT count(*) FROM waiting) + (SELECT count(*) FROM message, progress
                      WHERE id > indexed AND owners <> x'')",

@@ -8,7 +8,7 @@
 //! L number     F number jid
 //! U owner step payload            A number ask               T number told
 //! K number delivery*              O number delivery          Y number
-//! R jid delivery     W jid signal     E jid event     I stanza          (from version 3 on)
+//! R jid delivery     W jid signal     E jid event     I stanza     C bytes     (from version 3 on)
 //! ```
 //! A stanza is sealed (`Stanza::seal`), with its length before it in four bytes: what the node it came to has
 //! read and checked is not read again.
@@ -113,6 +113,10 @@ impl PeerMessage {
                 put_text(&mut out, address.as_str());
                 out.push(*event as u8);
             }
+            PeerMessage::Rooms(bytes) => {
+                out.push(b'C');
+                put_bytes(&mut out, bytes);
+            }
             PeerMessage::IqAnswer { stanza } => {
                 out.push(b'I');
                 put_stanza(&mut out, stanza);
@@ -166,6 +170,7 @@ impl PeerMessage {
             b'R' => PeerMessage::Routed { address: reader.jid()?, delivery: delivery(&mut reader)? },
             b'W' => PeerMessage::RouteSignal { address: reader.jid()?, signal: signal(reader.byte()?)? },
             b'E' => PeerMessage::RouteEvent { address: reader.jid()?, event: route_event(reader.byte()?)? },
+            b'C' => PeerMessage::Rooms(reader.bytes()?),
             b'I' => PeerMessage::IqAnswer { stanza: stanza(&mut reader)? },
             b'A' => PeerMessage::Request { number: reader.number()?, request: request(&mut reader)? },
             b'T' => PeerMessage::Reply { number: reader.number()?, reply: reply(&mut reader)? },

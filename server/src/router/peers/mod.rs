@@ -123,7 +123,7 @@ pub enum PeerMessage {
     ForwardingDone {
         session: Number,
     },
-    /// A stanza for the route of this address. This one and the next three are of version 3.
+    /// A stanza for the route of this address. This one and the next four are of version 3.
     Routed {
         address: Jid,
         delivery: Arc<Delivery>,
@@ -140,6 +140,8 @@ pub enum PeerMessage {
     IqAnswer {
         stanza: Stanza,
     },
+    /// Between a room and its replicas. The router does not look into it.
+    Rooms(bytes::Bytes),
     /// A question, which is answered by `Reply` with the same number.
     Request {
         number: u64,

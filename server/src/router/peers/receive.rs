@@ -118,6 +118,9 @@ impl MessageReceiver for PeerReceiver {
             }
             PeerMessage::RouteSignal { address, signal } => router.receive_signal(&address, signal),
             PeerMessage::RouteEvent { address, event } => router.receive_route_event(&address, event),
+            PeerMessage::Rooms(bytes) => {
+                router.modules().rooms.iter().for_each(|rooms| rooms.on_peer_message(from, &bytes, &router))
+            }
             PeerMessage::IqAnswer { stanza } => router.server_iqs.answer(&stanza),
             PeerMessage::Request { number, request: ask } => self.answer(&router, from, number, ask),
             PeerMessage::Reply { number, reply: told } => router.peers.requests.answer(from, number, told),

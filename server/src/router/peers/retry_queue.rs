@@ -104,6 +104,7 @@ impl Retry<'_> {
             | PeerMessage::TransferPart { .. }
             | PeerMessage::Forwarded { .. }
             | PeerMessage::ForwardingDone { .. }
+            | PeerMessage::Rooms(_)
             | PeerMessage::Reply { .. } => Retry::Refuse,
         }
     }

@@ -3,7 +3,7 @@
 //! ```text
 //! snapshot   from jid account opened handled acknowledged ever unacknowledged held_back seconds slept_from told wants
 //!           (stanza priority)? jid* jid* given* held* taken* flushing (module text)*
-//! delivery  stanza saved? time flags          flags: 1 copy | 2 asked for | 4 taken
+//! delivery  stanza saved? time flags          flags: 1 copy | 2 asked for | 4 taken | 8, 16 to the full, the bare address
 //! ```
 
 use std::sync::Arc;
@@ -11,13 +11,15 @@ use std::sync::Arc;
 use cluster::wire::{Malformed, Reader, put_number, put_option, put_text};
 
 use super::codec::{account, message_id, put_session, put_stanza, session, stanza};
-use crate::session::Delivery;
 use crate::session::transfer::SessionSnapshot;
+use crate::session::{Addressing, Delivery};
 use crate::storage::MessageId;
 
 const COPY: u8 = 1;
 const ASKED_FOR: u8 = 2;
 const TAKEN: u8 = 4;
+const TO_FULL_JID: u8 = 8;
+const TO_BARE_JID: u8 = 16;
 
 pub(super) fn put_snapshot(out: &mut Vec<u8>, snapshot: &SessionSnapshot) {
     put_session(out, snapshot.from);
@@ -101,7 +103,9 @@ pub(super) fn put_delivery(out: &mut Vec<u8>, delivery: &Delivery) {
     out.push(
         flag(delivery.copy, COPY)
             | flag(delivery.asked_for, ASKED_FOR)
-            | flag(delivery.is_acknowledged(), TAKEN),
+            | flag(delivery.is_acknowledged(), TAKEN)
+            | flag(delivery.addressing == Addressing::FullJid, TO_FULL_JID)
+            | flag(delivery.addressing == Addressing::BareJid, TO_BARE_JID),
     );
 }
 
@@ -113,6 +117,11 @@ pub(super) fn delivery(reader: &mut Reader) -> Result<Arc<Delivery>, Malformed> 
     let mut delivery = Delivery::saved(stanza, time, saved);
     delivery.copy = flags & COPY != 0;
     delivery.asked_for = flags & ASKED_FOR != 0;
+    delivery.addressing = match flags & (TO_FULL_JID | TO_BARE_JID) {
+        TO_FULL_JID => Addressing::FullJid,
+        TO_BARE_JID => Addressing::BareJid,
+        _ => Addressing::AsItIs,
+    };
     if flags & TAKEN != 0 {
         delivery.acknowledge();
     }

@@ -7,7 +7,7 @@ use futures_util::future::join_all;
 use xmpp_core::{BareJid, ErrorType, Jid, Kind, Stanza, StanzaError, Type, ns};
 
 use super::queue::{Queue, Reading};
-use super::{Destination, Route, Signal};
+use super::{Destination, GUEST_PATIENCE, Route, Signal};
 use crate::router::backlog::add_delay;
 use crate::router::commit::Pending;
 use crate::router::hooks::{RoutedStanza, Sender};
@@ -118,11 +118,12 @@ impl Router {
     ) {
         let unsaved = unconfirmed.into_iter().filter(|delivery| delivery.saved.is_none() && !delivery.copy);
         let (again, lost): (Vec<_>, Vec<_>) = unsaved.partition(|delivery| {
-            delivery.stanza.kind == Kind::Presence
+            delivery.is_of_room()
+                || delivery.stanza.kind == Kind::Presence
                 || matches!(delivery.stanza.type_, Type::Result | Type::Error)
         });
         route.detach(again);
-        // A room takes an error for its occupant's end.
+        // A component's room takes an error for its occupant's end.
         let is_of_room =
             |stanza: &Stanza| stanza.type_ == Type::Groupchat && stanza.to.as_ref().is_some_and(Jid::is_full);
         for delivery in lost.iter().filter(|delivery| !is_of_room(&delivery.stanza)) {
@@ -132,7 +133,9 @@ impl Router {
 
     /// Bounces the unsaved stanzas of a route, and those that come until it has a stream.
     pub async fn refuse_unsaved(self: &Arc<Self>, route: &Route, error: &StanzaError) {
-        for delivery in route.refuse_unsaved(error.clone()) {
+        for delivery in route
+            .refuse_unsaved(error.clone(), self.now().saturating_sub(GUEST_PATIENCE.as_millis() as Millis))
+        {
             if delivery.copy {
                 route.signal(Signal::Resync);
             }

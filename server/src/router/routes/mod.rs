@@ -43,6 +43,8 @@ use route::Refused;
 
 /// The cluster's version from which on there are routes.
 pub const WIRE_VERSION: u8 = 3;
+/// An occupant of our rooms stays in, and its stanzas wait, while its server is away for so long.
+pub const GUEST_PATIENCE: Duration = Duration::from_secs(300);
 /// Routes of one node.
 const ROUTES: usize = 65_536;
 /// Confirmations may take so long to reach a store that the route's next node reads.

@@ -12,7 +12,7 @@ use super::Destination;
 use super::queue::{Queue, Size};
 use crate::config;
 use crate::session::Delivery;
-use crate::storage::AccountNumber;
+use crate::storage::{AccountNumber, Millis};
 use crate::telemetry::bound::Bound;
 
 /// Saved stanzas that a route keeps in memory. More wait in the store alone.
@@ -96,7 +96,7 @@ impl Route {
             }
         }
         match (delivery.saved, &state.refusal) {
-            (None, Some(refusal)) => {
+            (None, Some(refusal)) if !delivery.is_of_room() => {
                 state.signals |= if delivery.copy { Signal::Resync as u8 } else { 0 };
                 return Err(Refused::Away(refusal.clone()));
             }
@@ -132,11 +132,13 @@ impl Route {
         state.queue.rewind(again);
     }
 
-    /// Unsaved stanzas are refused until a stream is attached. Gives those that waited.
-    pub(super) fn refuse_unsaved(&self, refusal: StanzaError) -> Vec<Arc<Delivery>> {
+    /// Unsaved stanzas are refused until a stream is attached. Gives those that waited, but for those of rooms since then.
+    pub(super) fn refuse_unsaved(&self, refusal: StanzaError, since: Millis) -> Vec<Arc<Delivery>> {
         let mut state = self.state.lock();
         state.refusal = Some(refusal);
-        state.queue.remove_live(|delivery| delivery.saved.is_none())
+        state.queue.remove_live(|delivery| {
+            delivery.saved.is_none() && !(delivery.is_of_room() && delivery.time > since)
+        })
     }
 
     pub fn signal(&self, signal: Signal) {

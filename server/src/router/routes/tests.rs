@@ -1,13 +1,12 @@
 use xmpp_core::{Stanza, Type};
 
 use super::*;
-use crate::module_registry::Service;
 use crate::retention::DAY;
 use crate::router::hooks::{Answer, OnReceived, RoutedStanza, Verdict};
 use crate::storage::Users;
 use crate::testing::{TestCluster, TestServer, settle};
 
-/// A service that notes the id of each stanza, and takes a second for the one named `slow`.
+/// A hook that notes the id of each stanza, and takes a second for the one named `slow`.
 #[derive(Default)]
 struct Notes(Mutex<Vec<String>>);
 
@@ -24,10 +23,9 @@ impl OnReceived for Notes {
     }
 }
 
-async fn with_service() -> (TestServer, Arc<Notes>) {
+async fn with_notes() -> (TestServer, Arc<Notes>) {
     let notes = Arc::new(Notes::default());
-    let service = Service { name: "Notes", stanzas: Some(notes.clone()), iq: Default::default() };
-    (TestServer::hooked(|modules| _ = modules.services.insert("notes", service)).await, notes)
+    (TestServer::hooked(|modules| modules.received.insert(0, ("notes", notes.clone()))).await, notes)
 }
 
 fn arrive(inbound: &Arc<RemoteInbound>, server: &TestServer, xml: &str) {
@@ -35,25 +33,14 @@ fn arrive(inbound: &Arc<RemoteInbound>, server: &TestServer, xml: &str) {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_service_sees_every_kind_of_stanza_and_the_end_of_directed_presence() {
-    let (server, notes) = with_service().await;
-    let juliet = server.login("juliet@example.com/balcony").await;
-    juliet.send("<presence id='presence' to='a@notes.example.com/nick'/>").await;
-    juliet.send("<message id='message' to='a@notes.example.com'/>").await;
-    juliet.send("<iq id='iq' type='result' to='a@notes.example.com'/>").await;
-    juliet.end().await;
-    assert_eq!(*notes.0.lock(), ["presence", "message", "iq", "end"]);
-}
-
-#[tokio::test(start_paused = true)]
 async fn a_slow_stanza_holds_up_its_own_lane_and_h_and_nothing_else() {
-    let ((server, notes), inbound) = (with_service().await, RemoteInbound::new(Arc::default(), None));
+    let ((server, notes), inbound) = (with_notes().await, RemoteInbound::new(Arc::default(), None));
     let others = (1..=8).map(|sender| ("other", sender));
     for (id, sender) in [("slow", 0), ("behind", 0)].into_iter().chain(others) {
         arrive(
             &inbound,
             &server,
-            &format!("<message id='{id}' from='{sender}@far.example' to='notes.example.com'/>"),
+            &format!("<message id='{id}' from='{sender}@far.example' to='example.com'/>"),
         );
     }
     settle().await;

@@ -127,7 +127,7 @@ fn pace(options: &Chat, beat: Option<Beat>, pair: u64) -> Pace {
 }
 
 /// Nanoseconds between two messages.
-fn interval(rate: f64) -> Result<u64> {
+pub fn interval(rate: f64) -> Result<u64> {
     if rate.is_finite() && (0.001..=10_000_000.0).contains(&rate) {
         return Ok((SECOND_NS / rate) as u64);
     }

@@ -22,6 +22,7 @@ pub mod many_to_one;
 pub mod offline;
 pub mod presence;
 pub mod register;
+pub mod room;
 pub mod roster;
 
 /// A file or two for the runtime, the output, and whatever libraries open.
@@ -78,6 +79,21 @@ where
             Some(Err(_)) => return Err(LoadError::Options("a task of the tool ended unexpectedly".into())),
         }
     }
+}
+
+/// Does the same with all of them at once, and returns what came of it in their order.
+pub async fn each<S, T, F>(of: Vec<S>, make: impl FnMut(S) -> F) -> Result<Vec<T>>
+where
+    T: Send + 'static,
+    F: Future<Output = Result<T>> + Send + 'static,
+{
+    let count = of.len();
+    let mut making = of.into_iter().map(make).collect::<Vec<_>>().into_iter();
+    in_parallel(count, count, |_| {
+        let next = making.next();
+        async move { next.ok_or_else(|| LoadError::Options("a session is missing".into()))?.await }
+    })
+    .await
 }
 
 /// Logs in the accounts `first..first + count`, each with presence, and waits until the server has processed

@@ -10,7 +10,7 @@ use serde_json::json;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout};
 
-use super::{dialer, in_parallel, log_in_accounts, process};
+use super::{dialer, each, log_in_accounts, process};
 use crate::error::{LoadError, Result};
 use crate::measure::report::{Faults, Report, Stopwatch};
 use crate::options::{Output, Target};
@@ -103,21 +103,6 @@ pub async fn subscribe(sessions: Vec<Session>, size: Size) -> Result<(Vec<Sessio
 /// Every missing pair is missing in two rosters.
 fn pairs(lacking: &[Lacking]) -> u64 {
     lacking.iter().map(|(_, missing)| missing.len() as u64).sum::<u64>().div_ceil(2)
-}
-
-/// Does the same with all of them at once, and returns what came of it in their order.
-async fn each<S, T, F>(of: Vec<S>, make: impl FnMut(S) -> F) -> Result<Vec<T>>
-where
-    T: Send + 'static,
-    F: Future<Output = Result<T>> + Send + 'static,
-{
-    let count = of.len();
-    let mut making = of.into_iter().map(make).collect::<Vec<_>>().into_iter();
-    in_parallel(count, count, |_| {
-        let next = making.next();
-        async move { next.ok_or_else(|| LoadError::Options("a session is missing".into()))?.await }
-    })
-    .await
 }
 
 /// Puts items into the session's roster, one after the other.

@@ -1,8 +1,9 @@
 //! What a client asks its archive for: a form (XEP-0313 section 4.1) and a page (XEP-0059).
 
+use xmpp_core::forms::unreadable;
 use xmpp_core::{BareJid, Element, Jid, StanzaError, date, ns};
 
-use crate::accounts::AccountInfo;
+use super::Source;
 use crate::router::StanzaIds;
 use crate::storage::MessageId;
 use crate::storage::archive::{End, Filter, RemoteJidHash, words};
@@ -61,9 +62,9 @@ pub fn form(full_text: bool) -> Element {
     Element::new("query", ns::MAM).child(form)
 }
 
-/// The words of a query, understood for one account's archive.
+/// The words of a query, understood for one archive.
 pub struct Reader<'a> {
-    pub account: &'a AccountInfo,
+    pub source: &'a Source,
     pub ids: &'a StanzaIds,
     /// May it be searched by words?
     pub full_text: bool,
@@ -97,12 +98,14 @@ impl Reader<'_> {
         }
         for field in fields() {
             let var = field.attribute("var").unwrap_or_default();
-            let value = || value(field).ok_or_else(|| bad(var));
+            let value = || value(field).ok_or_else(|| unreadable(var));
             match var {
                 "FORM_TYPE" => {}
                 "with" => self.read_with(&value()?, query)?,
-                "start" => query.filter.start = Some(date::parse_utc(&value()?).ok_or_else(|| bad(var))?),
-                "end" => query.filter.end = Some(date::parse_utc(&value()?).ok_or_else(|| bad(var))?),
+                "start" => {
+                    query.filter.start = Some(date::parse_utc(&value()?).ok_or_else(|| unreadable(var))?)
+                }
+                "end" => query.filter.end = Some(date::parse_utc(&value()?).ok_or_else(|| unreadable(var))?),
                 "after-id" => query.filter.after = Some(self.id(&value()?, query)?),
                 "before-id" => query.filter.before = Some(self.id(&value()?, query)?),
                 "ids" => self.read_ids(field, query)?,
@@ -120,7 +123,19 @@ impl Reader<'_> {
     fn read_with(&self, with: &str, query: &mut Query) -> Result<(), StanzaError> {
         let with = Jid::parse(with.trim()).map_err(|_| StanzaError::jid_malformed())?;
         query.filter.with = Some(RemoteJidHash::of(&with.bare()));
-        query.with = with.is_full().then_some(with);
+        match &self.source.room {
+            None => query.with = with.is_full().then_some(with),
+            // A room's index has real addresses, and knows no nicks.
+            Some(_) if with.bare() == self.source.jid => {
+                (query.filter.with, query.with) = (None, with.is_full().then_some(with))
+            }
+            Some(room) if room.sees_real_jids || with.bare() == room.reader => {}
+            Some(_) => {
+                return Err(
+                    StanzaError::forbidden().with_text("the room shows real addresses to moderators only")
+                );
+            }
+        }
         Ok(())
     }
 
@@ -142,7 +157,7 @@ impl Reader<'_> {
             return Err(StanzaError::feature_not_implemented().with_text("pages have no index"));
         }
         if let Some(max) = text("max") {
-            let max: u32 = max.parse().map_err(|_| bad("max"))?;
+            let max: u32 = max.parse().map_err(|_| unreadable("max"))?;
             query.page.max = Some(max as usize);
         }
         if let Some(after) = text("after").filter(|after| !after.is_empty()) {
@@ -157,7 +172,7 @@ impl Reader<'_> {
 
     /// Section 4.1.3: an id that is not the archive's is not there.
     fn id(&self, text: &str, query: &mut Query) -> Result<MessageId, StanzaError> {
-        let id = self.ids.decode(self.account.number, text.trim()).ok_or_else(StanzaError::item_not_found)?;
+        let id = self.ids.decode(self.source.number, text.trim()).ok_or_else(StanzaError::item_not_found)?;
         if !query.named.contains(&id) {
             query.named.push(id);
         }
@@ -167,7 +182,7 @@ impl Reader<'_> {
 
 fn read_text(text: String) -> Result<String, StanzaError> {
     match words(&text).count() {
-        0 => Err(bad(FULL_TEXT)),
+        0 => Err(unreadable(FULL_TEXT)),
         1..=WORDS => Ok(text),
         _ => {
             Err(StanzaError::not_acceptable().with_text(format!("at most {WORDS} words may be searched for")))
@@ -177,10 +192,6 @@ fn read_text(text: String) -> Result<String, StanzaError> {
 
 fn value(field: &Element) -> Option<String> {
     field.find("value", ns::DATA_FORMS).map(Element::content)
-}
-
-fn bad(what: &str) -> StanzaError {
-    StanzaError::bad_request().with_text(format!("the value of {what} cannot be read"))
 }
 
 /// A message matches a full address when the address that is not the account's is that one (section 4.1.1).

@@ -1,15 +1,13 @@
 use super::*;
-use crate::accounts::preferences::Preferences;
 use crate::storage::AccountNumber;
 
 const OWNER: AccountNumber = AccountNumber(3);
 
 fn read(inner: &str) -> Result<Query, StanzaError> {
-    let account =
-        AccountInfo::without_contacts(OWNER, BareJid::parse("juliet@localhost").expect("an address"));
-    assert_eq!(account.archive, Preferences::default());
+    let source =
+        Source { number: OWNER, jid: BareJid::parse("juliet@localhost").expect("an address"), room: None };
     let query = Element::parse(format!("<query xmlns='urn:xmpp:mam:2'>{inner}</query>").as_bytes());
-    Reader { account: &account, ids: &ids(), full_text: false }.read(&query.expect("XML"))
+    Reader { source: &source, ids: &ids(), full_text: false }.read(&query.expect("XML"))
 }
 
 fn ids() -> StanzaIds {

@@ -2,14 +2,14 @@
 
 use std::sync::Arc;
 
-use xmpp_core::{Element, Payload, Stanza, StanzaError, Type, date, ns};
+use xmpp_core::{Element, Jid, Payload, Stanza, StanzaError, Type, date, ns};
 
-use super::Mam;
 use super::query::{Page, Query, Reader, is_with};
-use crate::accounts::AccountInfo;
-use crate::router::hooks::{Iq, IqResult};
+use super::rsm::set;
+use super::{Answered, Source};
+use crate::config::Mam;
 use crate::router::{Router, stanza_error};
-use crate::session::{Delivery, Put, Session};
+use crate::session::Delivery;
 use crate::storage::archive::{End, Filter};
 use crate::storage::{AccountNumber, MessageId, Saved};
 
@@ -18,8 +18,6 @@ const CHUNK: usize = 50;
 /// A page ends when it has so many bytes, or when so many messages were looked at for it.
 const PAGE_BYTES: usize = 1 << 20;
 const LOOKED_AT: usize = 5_000;
-/// Pages of one session that wait for room in its mailbox. They are all that it can make the server hold.
-const PAGES_AT_A_TIME: u8 = 4;
 /// What matches is counted to here, and only when that is asked for.
 const COUNT: u64 = 10_000;
 
@@ -33,42 +31,40 @@ struct Found {
     last: Option<MessageId>,
 }
 
-impl Mam {
-    pub(super) async fn query(&self, account: &AccountInfo, iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
-        let session = iq.session.ok_or_else(StanzaError::service_unavailable)?;
-        let full_text = self.live.load().modules.mam.full_text;
-        let query = Reader { account, ids: &router.stanza_ids, full_text }.read(&iq.query)?;
-        let owner = account.number;
-        if !all_archived(owner, &query.named, router).await? {
-            return Err(StanzaError::item_not_found());
-        }
-        let max = {
-            let mam = &self.live.load().modules.mam;
-            query.page.max.unwrap_or(mam.default_page as usize).min(mam.max_page as usize)
-        };
-        let filter = on_page(&query);
-        if max == 0 {
-            let count = count(account, &query, router).await?;
-            return Ok(Some(fin(count == Some(0), set(None, count))));
-        }
-        let mut found = read(account, &query, filter, max, router).await?;
-        if query.page.end() == End::Newest {
-            found.messages.reverse();
-        }
-        let id = |message: &(Saved, Stanza)| router.stanza_ids.encode(owner, message.0.id);
-        let edges = found.messages.first().map(id).zip(found.messages.last().map(id));
-        // Where nothing of what was looked at matches, the client goes on from there.
-        let stopped = found.last.filter(|_| !found.complete).map(|id| router.stanza_ids.encode(owner, id));
-        let edges = edges.or_else(|| stopped.clone().zip(stopped));
-        let whole = found.complete && query.page.after.is_none() && query.page.before.flatten().is_none();
-        let count = whole.then_some(found.messages.len() as u64);
-        if query.flipped {
-            found.messages.reverse();
-        }
-        let fin = fin(found.complete, set(edges, count));
-        let results = results(session, account, &query, found.messages, router).await;
-        send(iq, session, results, fin).await
+pub async fn query(
+    source: &Source,
+    query: &Element,
+    asker: &Jid,
+    settings: &Mam,
+    router: &Router,
+) -> Answered {
+    let query = Reader { source, ids: &router.stanza_ids, full_text: settings.full_text }.read(query)?;
+    let owner = source.number;
+    if !all_archived(owner, &query.named, router).await? {
+        return Err(StanzaError::item_not_found());
     }
+    let max = query.page.max.unwrap_or(settings.default_page as usize).min(settings.max_page as usize);
+    let filter = on_page(&query);
+    if max == 0 {
+        let count = count(source, &query, router).await?;
+        return Ok((Vec::new(), fin(count == Some(0), set(None, count))));
+    }
+    let mut found = read(source, &query, filter, max, router).await?;
+    if query.page.end() == End::Newest {
+        found.messages.reverse();
+    }
+    let id = |message: &(Saved, Stanza)| router.stanza_ids.encode(owner, message.0.id);
+    let edges = found.messages.first().map(id).zip(found.messages.last().map(id));
+    // Where nothing of what was looked at matches, the client goes on from there.
+    let stopped = found.last.filter(|_| !found.complete).map(|id| router.stanza_ids.encode(owner, id));
+    let edges = edges.or_else(|| stopped.clone().zip(stopped));
+    let whole = found.complete && query.page.after.is_none() && query.page.before.flatten().is_none();
+    let count = whole.then_some(found.messages.len() as u64);
+    if query.flipped {
+        found.messages.reverse();
+    }
+    let fin = fin(found.complete, set(edges, count));
+    Ok((results(asker, source, &query, found.messages, router).await, fin))
 }
 
 /// Section 4.1.3.
@@ -83,12 +79,12 @@ async fn all_archived(owner: AccountNumber, ids: &[MessageId], router: &Router) 
 
 /// How many match, whatever the page (XEP-0059 section 2.7). With a full address that is known only by
 /// reading; nothing is said where there is more to be read than a page may look at.
-async fn count(account: &AccountInfo, query: &Query, router: &Router) -> Result<Option<u64>, StanzaError> {
+async fn count(source: &Source, query: &Query, router: &Router) -> Result<Option<u64>, StanzaError> {
     if query.with.is_none() {
-        let count = router.store.count_archived(account.number, &query.filter, COUNT).await;
+        let count = router.store.count_archived(source.number, &query.filter, COUNT).await;
         return count.map(Some).map_err(|error| stanza_error(&error));
     }
-    let found = read(account, query, query.filter.clone(), LOOKED_AT, router).await?;
+    let found = read(source, query, query.filter.clone(), LOOKED_AT, router).await?;
     Ok(found.complete.then_some(found.messages.len() as u64))
 }
 
@@ -103,7 +99,7 @@ fn on_page(query: &Query) -> Filter {
 }
 
 async fn read(
-    account: &AccountInfo,
+    source: &Source,
     query: &Query,
     mut filter: Filter,
     max: usize,
@@ -115,7 +111,7 @@ async fn read(
     loop {
         // One more than wanted says whether there is more.
         let limit = CHUNK.min(max + 1 - found.messages.len());
-        let page = router.store.archived(account.number, &filter, end, limit).await;
+        let page = router.store.archived(source.number, &filter, end, limit).await;
         let mut page = page.map_err(|error| stanza_error(&error))?;
         let there_is_more = page.len() == limit;
         looked_at += page.len();
@@ -130,11 +126,11 @@ async fn read(
             let stanza = match Stanza::read(&message.stanza) {
                 Ok(stanza) => stanza,
                 Err(error) => {
-                    tracing::error!(jid = %account.jid, id = message.id.0, ?error, "an archived message cannot be read");
+                    tracing::error!(jid = %source.jid, id = message.id.0, ?error, "an archived message cannot be read");
                     continue;
                 }
             };
-            let matches = |with| is_with(with, &stanza.from, &stanza.to, &account.jid);
+            let matches = |with| is_with(with, &stanza.from, &stanza.to, &source.jid);
             if query.with.as_ref().is_none_or(matches) {
                 bytes += message.stanza.len();
                 found.messages.push((message, stanza));
@@ -154,50 +150,22 @@ async fn read(
     }
 }
 
-/// Section 4.2: the results, and the answer behind them. What has no room in the session's mailbox waits
-/// for it while the client's next stanzas are read, be it for the acknowledgements that make room.
-async fn send(iq: &Iq<'_>, session: &Arc<Session>, results: Vec<Arc<Delivery>>, fin: Element) -> IqResult {
-    let mut results = results.into_iter();
-    while let Some(result) = results.next() {
-        match session.put_if_room(&result) {
-            Some(Put::Put) => {}
-            Some(Put::Gone | Put::Full) => return Err(StanzaError::service_unavailable()),
-            None => {
-                let Some(waiting) = session.begin_page(PAGES_AT_A_TIME) else {
-                    let text = "read the results of the other queries first";
-                    return Err(StanzaError::resource_constraint_wait().with_text(text));
-                };
-                let session = session.clone();
-                iq.answer_later(async move {
-                    let _waiting = waiting;
-                    for result in std::iter::once(result).chain(results) {
-                        if session.put_waiting(result).await == Put::Gone {
-                            return Err(StanzaError::service_unavailable());
-                        }
-                    }
-                    Ok(Some(fin))
-                });
-                return Ok(None);
-            }
-        }
-    }
-    Ok(Some(fin))
-}
-
 /// The messages as results, each a stanza of its own.
 async fn results(
-    session: &Session,
-    account: &AccountInfo,
+    asker: &Jid,
+    source: &Source,
     query: &Query,
     messages: Vec<(Saved, Stanza)>,
     router: &Router,
 ) -> Vec<Arc<Delivery>> {
     // What still waits for the account is taken with its result, and not given a second time
     // (delivery: first-willing-session).
-    let waits = router.store.count_waiting(account.number).await.map_or(true, |count| count > 0);
-    let results = messages.into_iter().map(|(message, stanza)| {
-        let id = router.stanza_ids.encode(account.number, message.id);
-        let result = Stanza::message(Type::None).with_from(account.jid.jid()).with_to(session.jid.clone());
+    let waits = source.room.is_none()
+        && router.store.count_waiting(source.number).await.map_or(true, |count| count > 0);
+    let results = messages.into_iter().map(|(message, mut stanza)| {
+        source.room.iter().for_each(|room| (room.strip)(&mut stanza, room.sees_real_jids));
+        let id = router.stanza_ids.encode(source.number, message.id);
+        let result = Stanza::message(Type::None).with_from(source.jid.jid()).with_to(asker.clone());
         let result = Stanza { payload: wrapped(query, &id, message.time, &stanza), ..result };
         Arc::new(Delivery::result(result, router.now(), waits.then_some(message.id)))
     });
@@ -225,16 +193,4 @@ fn wrapped(query: &Query, id: &str, time: u64, stanza: &Stanza) -> Payload {
 /// Section 4.3.1.
 fn fin(complete: bool, set: Element) -> Element {
     Element::new("fin", ns::MAM).attr_opt("complete", complete.then_some("true")).child(set)
-}
-
-fn set(edges: Option<(String, String)>, count: Option<u64>) -> Element {
-    let mut set = Element::new("set", ns::RSM);
-    if let Some((first, last)) = edges {
-        set.push(Element::new("first", ns::RSM).text(&first));
-        set.push(Element::new("last", ns::RSM).text(&last));
-    }
-    if let Some(count) = count {
-        set.push(Element::new("count", ns::RSM).text(&count.to_string()));
-    }
-    set
 }

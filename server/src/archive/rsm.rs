@@ -1,0 +1,60 @@
+//! Pages of a list (XEP-0059).
+
+use xmpp_core::{Element, StanzaError, forms, ns};
+
+/// The page that is asked for, of a list whose items have texts as their keys.
+pub struct Page {
+    pub is_asked_for: bool,
+    pub max: usize,
+    pub after: Option<String>,
+    /// Empty: the last page.
+    pub before: Option<String>,
+    pub index: usize,
+}
+
+impl Page {
+    pub fn within(query: &Element, most: usize) -> Result<Page, StanzaError> {
+        let set = query.find("set", ns::RSM);
+        let text = |name| Some(set?.find(name, ns::RSM)?.content().trim().to_owned());
+        let number =
+            |name| text(name).map(|text| text.parse().map_err(|_| forms::unreadable(name))).transpose();
+        Ok(Page {
+            is_asked_for: set.is_some(),
+            max: number("max")?.unwrap_or(most).min(most),
+            after: text("after").filter(|after| !after.is_empty()),
+            before: text("before"),
+            index: number("index")?.unwrap_or(0),
+        })
+    }
+
+    /// Takes the page out of a list in the order of its keys. Gives its items and its `<set/>`.
+    pub fn cut<T>(&self, mut all: Vec<(String, T)>) -> (Vec<T>, Element) {
+        let count = all.len();
+        let before = self.before.as_ref().filter(|before| !before.is_empty());
+        let end = before.map_or(count, |before| all.partition_point(|(key, _)| key < before));
+        let start = self
+            .after
+            .as_ref()
+            .map_or(self.index, |after| all.partition_point(|(key, _)| key <= after))
+            .min(end);
+        let start = if self.before.is_some() { start.max(end.saturating_sub(self.max)) } else { start };
+        let (keys, items): (Vec<_>, _) = all.drain(start..end.min(start + self.max)).unzip();
+        let element = |name, text: &str| Element::new(name, ns::RSM).text(text);
+        let set = Element::new("set", ns::RSM)
+            .children(keys.first().map(|key| element("first", key).attr("index", start.to_string())))
+            .children(keys.last().map(|key| element("last", key)));
+        (items, set.child(element("count", &count.to_string())))
+    }
+}
+
+pub fn set(edges: Option<(String, String)>, count: Option<u64>) -> Element {
+    let mut set = Element::new("set", ns::RSM);
+    if let Some((first, last)) = edges {
+        set.push(Element::new("first", ns::RSM).text(&first));
+        set.push(Element::new("last", ns::RSM).text(&last));
+    }
+    if let Some(count) = count {
+        set.push(Element::new("count", ns::RSM).text(&count.to_string()));
+    }
+    set
+}

@@ -1,0 +1,131 @@
+//! The service `muclight.DOMAIN` itself: an account's rooms, those that may not add it, and rooms that the server names.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+use xmpp_core::{BareJid, Element, StanzaError, Type, ns};
+
+use super::occupant::Seat;
+use super::record::{Record, decode, rooms_of};
+use super::wire::{Action, Outcome, Reply};
+use super::{Rooms, store_away};
+use crate::archive::rsm::Page;
+use crate::module_registry::{Identity, info};
+use crate::router::Router;
+use crate::router::hooks::RoutedStanza;
+use crate::storage::rooms::ROOM;
+use crate::storage::{AccountNumber, StoreError, Write};
+
+pub const LIGHT: &str = "urn:xmpp:muclight:0";
+pub const CREATE: &str = "urn:xmpp:muclight:0#create";
+const BLOCKING: &str = "urn:xmpp:muclight:0#blocking";
+/// An account's items `room JID` and `user JID`.
+const BLOCKED: &str = "muclight blocking";
+const BLOCKED_BYTES: u64 = 64 << 10;
+const PAGE: usize = 500;
+
+impl Rooms {
+    pub(super) async fn answer_light(
+        &self,
+        routed: &RoutedStanza,
+        service: &BareJid,
+        query: &Element,
+        seat: Seat,
+        router: &Arc<Router>,
+    ) -> Outcome {
+        let own = || {
+            routed.sender_account.as_ref().map(|account| account.number).ok_or_else(StanzaError::not_allowed)
+        };
+        match (query.ns(), routed.stanza.type_) {
+            (ns::DISCO_INFO, Type::Get) => {
+                let identity = Identity { category: "conference", type_: "text", name: Some("MUC Light") };
+                Ok(Reply::Element(info(&[identity], &[ns::DISCO_INFO, ns::DISCO_ITEMS, ns::RSM, LIGHT])))
+            }
+            (ns::DISCO_ITEMS, Type::Get) => {
+                own_rooms(service, &seat.jid.bare(), Page::within(query, PAGE)?, router)
+                    .await
+                    .map_err(store_away)
+            }
+            (BLOCKING, Type::Get) => {
+                let blocked = router.store.items(own()?, BLOCKED).await.map_err(store_away)?;
+                let items = blocked.iter().filter_map(|(key, _)| key.split_once(' '));
+                let items =
+                    items.map(|(kind, jid)| Element::new(kind, BLOCKING).attr("action", "deny").text(jid));
+                Ok(Reply::Element(Element::new("query", BLOCKING).children(items)))
+            }
+            (BLOCKING, _) => block(own()?, query, router).await,
+            (CREATE, Type::Set) => {
+                let room = BareJid::new(Some(&hex::encode(rand::random::<[u8; 12]>())), service.domain());
+                let room = room.map_err(|_| StanzaError::jid_malformed())?;
+                self.ask(&room, seat, Action::Stanza(routed.stanza.clone().with_to(room.jid())), router).await
+            }
+            _ => Err(StanzaError::bad_request()),
+        }
+    }
+}
+
+/// False where the account has blocked the room, or the one who adds it.
+pub async fn may_be_added(
+    account: &BareJid,
+    room: &BareJid,
+    by: &BareJid,
+    router: &Router,
+) -> Result<bool, StoreError> {
+    let Some(account) = router.accounts.find(account).get().await? else { return Ok(true) };
+    let keys = [format!("room {room}"), format!("user {by}")];
+    Ok(!account.blocks(&by.jid())
+        && router.store.items(account.number, BLOCKED).await?.iter().all(|(key, _)| !keys.contains(key)))
+}
+
+async fn own_rooms(
+    service: &BareJid,
+    account: &BareJid,
+    page: Page,
+    router: &Router,
+) -> Result<Reply, StoreError> {
+    let rooms = rooms_of(&*router.store, account)
+        .await?
+        .into_iter()
+        .filter(|(_, room, _)| room.domain() == service.domain());
+    let mut rooms: Vec<_> = rooms.map(|(number, room, _)| (room.to_string(), (number, room))).collect();
+    rooms.sort();
+    let has_set = page.is_asked_for || rooms.len() > page.max;
+    let ((rooms, set), mut query) = (page.cut(rooms), Element::new("query", ns::DISCO_ITEMS));
+    for (number, room) in rooms {
+        let Some(record) = router.store.item(number, ROOM, "").await? else { continue };
+        let record: Record = decode(&record)?;
+        let item = Element::new("item", ns::DISCO_ITEMS).attr("jid", room.as_str());
+        query.push(
+            item.attr_opt("name", record.fields.get("roomname")).attr("version", record.version_text(number)),
+        );
+    }
+    Ok(Reply::Element(query.children(has_set.then_some(set))))
+}
+
+async fn block(owner: AccountNumber, query: &Element, router: &Router) -> Outcome {
+    let write = |item: &Element| {
+        let (collection, key) =
+            (BLOCKED.to_owned(), format!("{} {}", item.name(), BareJid::parse(item.content().trim()).ok()?));
+        match (item.name(), item.attribute("action")?) {
+            ("room" | "user", "deny") => Some(Write::SetItem {
+                owner,
+                collection,
+                key,
+                value: Bytes::new(),
+                limit_bytes: BLOCKED_BYTES,
+            }),
+            ("room" | "user", "allow") => Some(Write::RemoveItem { owner, collection, key }),
+            _ => None,
+        }
+    };
+    let writes: Option<Vec<Write>> = query.elements().map(write).collect();
+    for write in writes.ok_or_else(|| {
+        StanzaError::bad_request().with_text("an item is a room or a user, to deny or to allow")
+    })? {
+        router.store.write(write).await.map_err(|error| match error {
+            StoreError::Full(why) => StanzaError::not_acceptable().with_text(why),
+            other => store_away(other),
+        })?;
+    }
+    Ok(Reply::Done)
+}

@@ -1,0 +1,59 @@
+//! Names that a reader could not tell apart count as one (XEP-0045 section 14.6, RFC 8266, UTS 39).
+
+use unicode_normalization::UnicodeNormalization;
+use unicode_security::skeleton;
+use xmpp_core::{BareJid, Jid, StanzaError};
+
+const NICK_BYTES: usize = 128;
+
+/// The form in which names are compared. ASCII stays as it is, so that `user1` and `userl` are two.
+pub fn key(name: &str) -> String {
+    let mut folded = String::with_capacity(name.len());
+    for letter in name.nfkc().flat_map(char::to_lowercase).filter(|letter| !is_invisible(*letter)) {
+        match letter.is_ascii() {
+            true => folded.push(letter),
+            false => folded.extend(skeleton(letter.encode_utf8(&mut [0; 4]))),
+        }
+    }
+    folded.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+pub fn key_of(address: &Jid) -> String {
+    key(address.resource().unwrap_or_default())
+}
+
+/// The address that an occupant of this nick has.
+pub fn address(room: &BareJid, nick: &str) -> Result<Jid, StanzaError> {
+    if nick.len() > NICK_BYTES {
+        return Err(StanzaError::not_acceptable().with_text(format!("a nick has at most {NICK_BYTES} bytes")));
+    }
+    let address = room.with_resource(nick).ok().filter(|_| !key(nick).is_empty());
+    address.ok_or_else(|| {
+        StanzaError::jid_malformed().with_text("a nick is needed, of characters that can be seen")
+    })
+}
+
+/// Default_Ignorable_Code_Point, and the blank of Braille.
+fn is_invisible(letter: char) -> bool {
+    matches!(u32::from(letter),
+        0xAD | 0x34F | 0x61C | 0x115F..=0x1160 | 0x17B4..=0x17B5 | 0x180B..=0x180F | 0x200B..=0x200F | 0x202A..=0x202E
+        | 0x2060..=0x206F | 0x2800 | 0x3164 | 0xFE00..=0xFE0F | 0xFEFF | 0xFFA0 | 0x1D173..=0x1D17A | 0xE0000..=0xE0FFF)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn names_that_look_alike_are_one() {
+        for name in
+            ["ROMEO", " romeo\u{a0}", "ｒｏｍｅｏ", "r\u{43e}me\u{3bf}", "ro\u{200d}meo", "𝐫omeo\u{2800}"]
+        {
+            assert_eq!(key(name), "romeo", "{name}");
+        }
+        for (one, other) in [("user1", "userl"), ("rené", "rene"), ("🦊", "🐺"), ("罗密欧", "朱丽叶")]
+        {
+            assert_ne!(key(one), key(other));
+        }
+    }
+}

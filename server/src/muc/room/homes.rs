@@ -1,0 +1,358 @@
+//! The nodes that have replicas of the room: their reports, their snapshots, and the entries that go to them.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use ahash::HashSet;
+use cluster::NodeId;
+use tokio::time::{Instant, timeout_at};
+use xmpp_core::{Element, Jid, Stanza, Type, ns};
+
+use super::{Origin, Room, Tenure};
+use crate::muc::is_light;
+use crate::muc::link::{Link, Slice, boot_of};
+use crate::muc::log::{Log, Mark, Message};
+use crate::muc::occupant::{Note, Occupant, Seat};
+use crate::muc::wire::{Direct, Entry, Item, Outcome, PeerMessage, Position, RoomState, ToOwner, ToReplica};
+
+/// Nodes that were called are awaited for so long. The occupants of a later one are seen to go and to come back.
+const REPORTS: Duration = Duration::from_millis(500);
+/// A node whose link takes nothing is detached when so much waits for it besides its snapshot.
+const UNSENT_BYTES: usize = 8 << 20;
+
+pub struct Home {
+    pub link: Link<Entry>,
+    stage: Stage,
+    report: Report,
+    /// The room has known this node's sessions without a break: one that it lacks was put out.
+    is_known: bool,
+    snapshot_bytes: usize,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Stage {
+    Reporting,
+    /// It waits for the claim.
+    Reported,
+    Synced,
+    /// It is told to attach anew. Its occupants stay in.
+    Detached,
+}
+
+#[derive(Default)]
+struct Report {
+    seats: Vec<(Seat, Arc<Occupant>)>,
+    messages: Vec<Arc<Message>>,
+    floor: Mark,
+    position: Option<Position>,
+}
+
+impl Home {
+    fn detach(&mut self) {
+        self.stage = Stage::Detached;
+        self.link.clear();
+        self.link.push(Entry::Detached);
+    }
+}
+
+impl Room {
+    pub(super) fn receive(&mut self) {
+        if self.inbox.take_cluster_change() && self.check_tenure() {
+            self.follow_cluster();
+        }
+        for (node, message) in self.inbox.take() {
+            match message {
+                ToOwner::Slice(slice) => self.receive_slice(node, slice),
+                ToOwner::Absent(None) => self.called.retain(|(called, _)| *called != node),
+                ToOwner::Absent(Some(token)) => {
+                    self.remove_homes(|home| (home.link.node, home.link.token) == (node, token))
+                }
+            }
+        }
+        if self.tenure == Tenure::Held
+            && self.homes.iter().any(|home| home.stage == Stage::Reported)
+            && self.check_tenure()
+        {
+            self.admit();
+        }
+    }
+
+    /// False: it is over. This does not wait for the signal of a change, which may come after other nodes' reports.
+    pub(super) fn check_tenure(&mut self) -> bool {
+        let (router, own) = (&self.router, self.router.node());
+        if self.rooms.is_stopped()
+            || boot_of(own, router) != self.boot
+            || router.cluster.owner_node(&self.jid) != own
+        {
+            self.tenure = Tenure::Over;
+        }
+        self.tenure != Tenure::Over
+    }
+
+    fn follow_cluster(&mut self) {
+        let router = self.router.clone();
+        self.remove_homes(|home| !home.link.is_unbroken(&router));
+        self.called.iter().for_each(|(node, _)| self.send_call(*node, is_light(&self.jid)));
+    }
+
+    fn receive_slice(&mut self, node: NodeId, slice: Slice<Item>) {
+        let (origin, router) = ((node, slice.token), self.router.clone());
+        if slice.number == 0 {
+            let is_known =
+                self.home(node).is_some_and(|home| home.is_known && home.link.is_unbroken(&router));
+            self.homes.retain(|home| home.link.node != node);
+            self.requests.retain(|((from, _), _)| *from != node);
+            self.homes.reserve_exact(1);
+            self.homes.push(Home {
+                link: Link::new(node, slice.token, &router),
+                stage: Stage::Reporting,
+                report: Report::default(),
+                is_known,
+                snapshot_bytes: 0,
+            });
+        }
+        let Some(home) = self.homes.iter_mut().find(|home| (home.link.node, home.link.token) == origin)
+        else {
+            self.rooms.send(
+                node,
+                &self.jid,
+                PeerMessage::ToReplica(ToReplica::Detached(slice.token)),
+                &router,
+            );
+            return;
+        };
+        if !home.link.accept(slice.number) || home.stage == Stage::Detached {
+            return home.detach();
+        }
+        for item in slice.content {
+            match item {
+                Item::Seated(seat, occupant) => home.report.seats.push((seat, occupant)),
+                Item::Message(message) => home.report.messages.push(message),
+                Item::Reported(position, floor) => {
+                    (home.report.position, home.report.floor, home.stage) = (position, floor, Stage::Reported)
+                }
+                Item::Request(request) => self.requests.push_back((origin, request)),
+                Item::Ping => home.link.push(Entry::Pong),
+                // A guest may have joined since, whom the replica will have when it attaches anew.
+                Item::Idle => return self.remove_homes(|home| home.link.node == node),
+            }
+        }
+    }
+
+    /// Their occupants go with them.
+    fn remove_homes(&mut self, which: impl Fn(&Home) -> bool) {
+        let gone: Vec<Home> = self.homes.extract_if(.., |home| which(home)).collect();
+        for Home { link, .. } in gone {
+            self.rooms.send(
+                link.node,
+                &self.jid,
+                PeerMessage::ToReplica(ToReplica::Detached(link.token)),
+                &self.router,
+            );
+            self.requests.retain(|((from, _), _)| *from != link.node);
+            self.unseat_all(|seat| seat.node() == Some(link.node));
+        }
+    }
+
+    fn unseat_all(&mut self, which: impl Fn(&Seat) -> bool) {
+        let seats = self.occupants.values().flat_map(|occupant| occupant.seats());
+        let sessions: Vec<Jid> = seats.filter(|seat| which(seat)).map(|seat| seat.jid.clone()).collect();
+        sessions.iter().for_each(|session| self.unseat(session, None, Note::with_code(333)));
+    }
+
+    /// Has those of these nodes attach that have not, and waits for them. With `is_needed` also those without a replica.
+    pub(super) async fn call(&mut self, nodes: &[NodeId], is_needed: bool) {
+        self.receive();
+        let is_called = |room: &Room, node: &NodeId| room.called.iter().any(|(called, _)| called == node);
+        let missing: Vec<NodeId> = nodes
+            .iter()
+            .copied()
+            .filter(|node| self.homes.iter().all(|home| home.link.node != *node) && !is_called(self, node))
+            .collect();
+        for node in &missing {
+            self.called.push((*node, self.start()));
+            self.send_call(*node, is_needed);
+        }
+        let has_reported = |room: &Room, node: &NodeId| {
+            room.homes.iter().any(|home| home.link.node == *node && home.stage != Stage::Reporting)
+        };
+        let deadline = Instant::now() + REPORTS;
+        while (missing.iter().any(|node| is_called(self, node) && !has_reported(self, node))
+            || self.homes.iter().any(|home| home.stage == Stage::Reporting))
+            && timeout_at(deadline, self.inbox.wake.notified()).await.is_ok()
+        {
+            self.receive();
+        }
+    }
+
+    fn send_call(&self, node: NodeId, is_needed: bool) {
+        self.rooms.send(node, &self.jid, PeerMessage::ToReplica(ToReplica::Call { is_needed }), &self.router);
+    }
+
+    /// The position of a follower that has all messages, and knows no occupant.
+    fn start(&self) -> Option<Position> {
+        Some(Position { mark: self.log.newest(), occupants: Arc::default(), state: self.state()? })
+    }
+
+    /// The claim is made: the room goes on from its replica that came furthest, and its guests from the one that is last.
+    pub(super) fn take_over(&mut self) {
+        let (router, number) = (self.router.clone(), self.number());
+        let reports =
+            self.homes.iter().filter_map(|home| Some((&home.report, home.report.position.as_ref()?)));
+        let reports = reports.filter(|(_, position)| position.state.fence.room == number);
+        if let Some((furthest, _)) = reports
+            .clone()
+            .max_by_key(|(_, position)| position.mark)
+            .filter(|(_, position)| !self.is_archived() && position.mark.saved == self.log.floor.saved)
+        {
+            self.log = Log::behind(furthest.floor.max(self.log.floor));
+            let floor = self.log.floor;
+            furthest
+                .messages
+                .iter()
+                .filter(|message| message.mark > floor)
+                .for_each(|message| self.log.push(message.clone()));
+        }
+        let start = reports
+            .map(|(_, position)| position)
+            // A replica of an earlier epoch was away while another node served the guests.
+            .min_by_key(|position| (std::cmp::Reverse(position.state.fence.epoch), position.mark))
+            .cloned()
+            .or_else(|| self.start());
+        let has_guests = !self.seats.is_empty();
+        if has_guests && self.home(router.node()).is_none() {
+            self.send_call(router.node(), true);
+        }
+        self.called.extend((has_guests || is_light(&self.jid)).then_some((router.node(), None)));
+        self.called.iter_mut().for_each(|(_, begins_at)| begins_at.clone_from(&start));
+        self.admit();
+    }
+
+    /// Takes the reports in, all of them before the first snapshot.
+    fn admit(&mut self) {
+        let reported = self.homes.iter_mut().filter(|home| home.stage == Stage::Reported);
+        let reports: Vec<_> =
+            reported.map(|home| (home.link.node, home.is_known, std::mem::take(&mut home.report))).collect();
+        for (node, is_known, report) in &reports {
+            let fences = report
+                .position
+                .as_ref()
+                .map(|position| position.state.fence)
+                .zip(self.fence)
+                .filter(|(theirs, own)| theirs.room == own.room);
+            if fences.is_some_and(|(theirs, own)| theirs.epoch > own.epoch) {
+                self.tenure = Tenure::Over;
+                return;
+            }
+            let sessions: HashSet<_> = report.seats.iter().map(|(seat, _)| seat.session()).collect();
+            self.unseat_all(|seat| seat.node() == Some(*node) && !sessions.contains(&seat.session()));
+            for (seat, occupant) in report.seats.iter().filter(|_| !is_known && fences.is_some()) {
+                let (_, presence) = occupant
+                    .sessions
+                    .iter()
+                    .find(|(own, _)| own.jid == seat.jid)
+                    .unwrap_or(occupant.newest());
+                self.restore(seat, presence, &occupant.address, Some(occupant), occupant.role);
+            }
+        }
+        reports.iter().for_each(|(node, ..)| self.send_snapshot(*node));
+    }
+
+    fn send_snapshot(&mut self, node: NodeId) {
+        let start =
+            self.called.extract_if(.., |(called, _)| *called == node).last().and_then(|(_, start)| start);
+        let present = |occupant| Entry::Present { occupant, note: None, joiner: None };
+        let mut entries: Vec<Entry> = self.state().map(Entry::State).into_iter().collect();
+        entries.extend(self.occupants.values().cloned().chain(self.light_members()).map(present));
+        entries.extend(self.log.messages.iter().cloned().map(Entry::Message));
+        entries.push(Entry::Synced { floor: self.log.floor, start: start.map(Box::new) });
+        let Some(home) = self.home(node) else { return };
+        entries.into_iter().for_each(|entry| home.link.push(entry));
+        (home.stage, home.is_known, home.snapshot_bytes) = (Stage::Synced, true, home.link.unsent_bytes);
+    }
+
+    pub(super) fn state(&self) -> Option<Arc<RoomState>> {
+        let no_subject =
+            || self.own_message(Type::Groupchat).with_child(&Element::new("subject", ns::CLIENT));
+        Some(Arc::new(RoomState {
+            fence: self.fence.filter(|_| self.exists())?,
+            is_non_anonymous: self.record.config.non_anonymous,
+            is_archived: self.is_archived(),
+            history: self.record.config.history,
+            configured: self.record.configured,
+            subject: self.record.subject.clone().unwrap_or_else(no_subject),
+        }))
+    }
+
+    fn home(&mut self, node: NodeId) -> Option<&mut Home> {
+        self.homes.iter_mut().find(|home| home.link.node == node)
+    }
+
+    /// The owner node serves the guests.
+    pub(super) fn home_of(&self, seat: &Seat) -> NodeId {
+        seat.node().unwrap_or(self.router.node())
+    }
+
+    pub(super) fn publish(&mut self, entry: Entry) {
+        self.publish_each(|_| Some(entry.clone()));
+    }
+
+    pub(super) fn publish_state(&mut self) {
+        self.state().into_iter().for_each(|state| self.publish(Entry::State(state)));
+    }
+
+    pub(super) fn publish_each(&mut self, mut entry_for: impl FnMut(NodeId) -> Option<Entry>) {
+        for home in self.homes.iter_mut().filter(|home| home.stage == Stage::Synced) {
+            entry_for(home.link.node).into_iter().for_each(|entry| home.link.push(entry));
+        }
+    }
+
+    /// To all sessions of an occupant.
+    pub(super) fn send_direct(&mut self, occupant: &Occupant, direct: &Direct) {
+        let seats: Vec<_> = occupant.seats().map(|seat| (self.home_of(seat), &seat.jid)).collect();
+        self.publish_each(|node| {
+            let to: Vec<Jid> =
+                seats.iter().filter(|(home, _)| *home == node).map(|(_, jid)| (*jid).clone()).collect();
+            (!to.is_empty()).then(|| Entry::Direct(Box::new(Direct { to, ..direct.clone() })))
+        });
+    }
+
+    /// False: there is no such occupant.
+    pub(super) fn send_to_those(&mut self, which: impl Fn(&Occupant) -> bool, stanza: Stanza) -> bool {
+        let chosen: Vec<_> = self.occupants.values().filter(|occupant| which(occupant)).cloned().collect();
+        let direct = Direct { to: Vec::new(), stanza, saved: None, request: None };
+        chosen.iter().for_each(|occupant| self.send_direct(occupant, &direct));
+        !chosen.is_empty()
+    }
+
+    /// A request that has no answer when the tenure ends goes to the next owner node.
+    pub(super) fn answer(&mut self, (node, token): Origin, outcome: Outcome) {
+        if self.tenure != Tenure::Over
+            && let Some(home) =
+                self.home(node).filter(|home| home.link.token == token && home.stage != Stage::Detached)
+        {
+            home.link.push(Entry::Decided(Box::new(outcome)));
+        }
+    }
+
+    /// False: a link has not taken all.
+    pub(super) fn flush(&mut self) -> bool {
+        for home in &mut self.homes {
+            home.link.flush(|node, slice| {
+                match self.rooms.send(
+                    node,
+                    &self.jid,
+                    PeerMessage::ToReplica(ToReplica::Slice(slice)),
+                    &self.router,
+                )? {
+                    PeerMessage::ToReplica(ToReplica::Slice(slice)) => Some(slice),
+                    _ => None,
+                }
+            });
+            if home.link.unsent_bytes > home.snapshot_bytes + UNSENT_BYTES {
+                home.detach();
+            }
+        }
+        self.homes.iter().all(|home| home.link.unsent_bytes == 0)
+    }
+}

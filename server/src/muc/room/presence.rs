@@ -1,0 +1,242 @@
+//! Occupants as they come, change and go (sections 7.6, 7.7, 7.14 and 11).
+
+use std::sync::Arc;
+
+use aws_lc_rs::hmac;
+use base64::Engine;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use tokio::time::Instant;
+use xmpp_core::{BareJid, Condition, Jid, Kind, Stanza, StanzaError, Type, ns};
+
+use super::{Actor, Room};
+use crate::muc::affiliation::Role;
+use crate::muc::nick;
+use crate::muc::occupant::{Note, Occupant, Seat};
+use crate::muc::wire::{Entry, Joiner, Outcome, Reply};
+
+/// Changes of one session's presence that are shown at once within ten seconds. Then the newest is, once a second.
+const PRESENCE_BURST: u32 = 20;
+/// A session's last words.
+const FAREWELL_BYTES: usize = 2_048;
+
+impl Room {
+    /// The occupant of this nick as it is with this session as its newest.
+    pub(super) fn with_session(&self, address: &Jid, seat: &Seat, presence: &Stanza) -> Occupant {
+        let mut occupant = match self.occupants.get(&nick::key_of(address)) {
+            Some(known) => Occupant::clone(known),
+            None => self.new_occupant(address.clone(), &seat.jid.bare()),
+        };
+        occupant.sessions.retain(|(other, _)| other.jid != seat.jid);
+        occupant.sessions.push((seat.clone(), without_forged(presence)));
+        occupant
+    }
+
+    /// Without a session yet.
+    pub(super) fn new_occupant(&self, address: Jid, account: &BareJid) -> Occupant {
+        let affiliation = self.affiliation_of(account);
+        let role = self
+            .voices
+            .get(account)
+            .copied()
+            .unwrap_or(affiliation.default_role(self.record.config.moderated));
+        let (sessions, cache) = Default::default();
+        Occupant {
+            address,
+            id: self.occupant_id(account),
+            affiliation,
+            role,
+            is_visible: self.is_shown(role, false),
+            sessions,
+            hats: self.hats_of(account),
+            cache,
+        }
+    }
+
+    /// XEP-0421: the same for as long as the room exists, and in no other room.
+    pub(super) fn occupant_id(&self, account: &BareJid) -> String {
+        let tag = hmac::sign(&self.rooms.key, format!("{} {account}", self.number().0).as_bytes());
+        URL_SAFE_NO_PAD.encode(&tag.as_ref()[..18])
+    }
+
+    pub(super) fn is_shown(&self, role: Role, was_shown: bool) -> bool {
+        let has_place = was_shown
+            || role == Role::Moderator
+            || self.occupants.len() < self.config().modules.muc.visible_occupants as usize;
+        has_place && self.record.config.broadcast.contains(&role)
+    }
+
+    /// Adds or replaces an occupant, and tells everybody.
+    pub(super) fn put_occupant(
+        &mut self,
+        occupant: Occupant,
+        note: Option<Note>,
+        mut joiner: Option<Joiner>,
+    ) {
+        let (key, occupant, note) = (nick::key_of(&occupant.address), Arc::new(occupant), note.map(Box::new));
+        for seat in occupant.seats() {
+            self.seats.insert(seat.jid.clone(), key.clone());
+            self.changed_guests.extend(seat.session().is_none().then(|| seat.jid.clone()));
+        }
+        self.router
+            .metrics
+            .rooms
+            .occupants
+            .add(self.occupants.insert(key, occupant.clone()).is_none().into());
+        let home = joiner.as_ref().map(|joiner| self.home_of(&joiner.seat));
+        self.publish_each(|node| {
+            let joiner = joiner.take_if(|_| home == Some(node)).map(Box::new);
+            Some(Entry::Present { occupant: occupant.clone(), note: note.clone(), joiner })
+        });
+    }
+
+    /// Takes the sessions out that `leaving` names, and the occupant with the last of them.
+    pub(super) fn remove_sessions(&mut self, mut leaving: Occupant, note: Note) {
+        let Some(before) = self.occupants.remove(&nick::key_of(&leaving.address)) else { return };
+        self.router.metrics.rooms.occupants.add(-1);
+        for seat in leaving.seats() {
+            self.seats.remove(&seat.jid);
+            self.postponed.remove(&seat.jid);
+            self.changed_guests.extend(seat.session().is_none().then(|| seat.jid.clone()));
+        }
+        let mut staying = Occupant::clone(&before);
+        staying.sessions.retain(|(seat, _)| self.seats.contains_key(&seat.jid));
+        leaving.is_visible &= staying.sessions.is_empty();
+        self.publish(Entry::Left { occupant: Arc::new(leaving), note: Box::new(note) });
+        self.emptied = Instant::now();
+        if !staying.sessions.is_empty() {
+            self.put_occupant(staying, None, None);
+        }
+    }
+
+    /// One session, with its unavailable presence if it sent one.
+    pub(super) fn unseat(&mut self, session: &Jid, presence: Option<&Stanza>, note: Note) {
+        let Some(mut leaving) = self.occupant_of(session).map(|occupant| Occupant::clone(occupant)) else {
+            return;
+        };
+        leaving.sessions.retain(|(seat, _)| seat.jid == *session);
+        if let Some(presence) = presence.filter(|presence| presence.payload.len_bytes() <= FAREWELL_BYTES) {
+            leaving.sessions[0].1 = without_forged(presence);
+        }
+        self.remove_sessions(leaving, note);
+    }
+
+    /// Everybody goes, and is told of nobody else's going (sections 10.9 and 11.2).
+    pub(super) fn evacuate(&mut self, note: Note) {
+        let all: Vec<_> = self.occupants.values().cloned().collect();
+        for occupant in &all {
+            let affiliation = self.affiliation_of(&occupant.account());
+            self.remove_sessions(
+                Occupant { is_visible: false, affiliation, ..Occupant::clone(occupant) },
+                note.clone(),
+            );
+        }
+        // For the replicas' views; no follower is left to get it.
+        all.into_iter()
+            .filter(|occupant| occupant.is_visible)
+            .for_each(|occupant| self.publish(Entry::Left { occupant, note: Box::default() }));
+    }
+
+    pub(super) async fn leave(&mut self, actor: &Actor, presence: &Stanza) {
+        if actor.occupant.is_none() {
+            return;
+        }
+        // A locked room goes with its owner, but without the `<destroy/>` of section 10.1.3: Smack's `leave` hangs on it.
+        self.unseat(&actor.jid, Some(presence), Note::answering(presence));
+        if self.is_abandoned() && self.called.is_empty() && !self.rooms.is_cut_off() {
+            // Else it goes when the room is tidied.
+            let _ = self.remove().await;
+        }
+    }
+
+    /// Section 18.1.2: an error that says that nobody is there, or that a stanza for a guest was lost.
+    pub(super) fn bounced(&mut self, actor: &Actor, stanza: &Stanza) {
+        use Condition::*;
+        let is_gone = |error: StanzaError| {
+            matches!(
+                error.condition,
+                Gone | ItemNotFound
+                    | RecipientUnavailable
+                    | Redirect
+                    | RemoteServerNotFound
+                    | RemoteServerTimeout
+                    | ServiceUnavailable
+                    | ResourceConstraint
+            )
+        };
+        if actor.occupant.is_some() && (stanza.kind == Kind::Presence || stanza.error().is_some_and(is_gone))
+        {
+            self.unseat(&actor.jid, None, Note::with_code(333));
+        }
+    }
+
+    pub(super) fn update_presence(&mut self, session: &Jid, presence: &Stanza) {
+        match !self.postponed.contains_key(session) && self.presence_rate.take(session, PRESENCE_BURST) {
+            true => self.show_presence(session, presence),
+            false => _ = self.postponed.insert(session.clone(), presence.clone()),
+        }
+    }
+
+    pub(super) fn show_presence(&mut self, session: &Jid, presence: &Stanza) {
+        let Some(own) = self.occupant_of(session) else { return };
+        let Some(seat) = own.seats().find(|seat| seat.jid == *session) else { return };
+        self.put_occupant(
+            self.with_session(&own.address, seat, presence),
+            presence.id.is_some().then(|| Note::answering(presence)),
+            None,
+        );
+    }
+
+    /// The session changes alone, unless the new nick is only another spelling of the one that it shares.
+    pub(super) fn change_nick(
+        &mut self,
+        seat: &Seat,
+        own: &Occupant,
+        address: Jid,
+        presence: &Stanza,
+    ) -> Result<(), StanzaError> {
+        self.check_majority()?;
+        self.check_nick(&own.account(), &address)?;
+        let (mut leaving, mut renamed) = (own.clone(), self.with_session(&address, seat, presence));
+        if renamed.address == own.address {
+            renamed.address = address.clone();
+        } else {
+            leaving.sessions.retain(|(other, _)| other == seat);
+        }
+        if renamed.sessions.len() == 1 {
+            (renamed.role, renamed.is_visible) = (own.role, own.is_visible);
+        }
+        self.remove_sessions(
+            leaving,
+            Note { new_nick: Some(renamed.nick().to_owned()), ..Note::with_code(303) },
+        );
+        let codes = if renamed.address == address { Vec::new() } else { vec![210] };
+        self.put_occupant(renamed, Some(Note { codes, ..Note::answering(presence) }), None);
+        Ok(())
+    }
+
+    /// The session of an address goes on on another node. Nobody is told.
+    pub(super) fn resume(&mut self, seat: &Seat) -> Outcome {
+        let account = seat.jid.bare();
+        let Some(occupant) = self.seats.get(&seat.jid).and_then(|key| self.occupants.get_mut(key)) else {
+            let member = self.light_member(&account).filter(|_| self.members.contains_key(&account));
+            return member.map(Reply::Resumed).ok_or_else(StanzaError::not_acceptable);
+        };
+        let sessions = &mut Arc::make_mut(occupant).sessions;
+        sessions.iter_mut().filter(|(old, _)| old.jid == seat.jid).for_each(|(old, _)| old.clone_from(seat));
+        Ok(Reply::Resumed(occupant.clone()))
+    }
+}
+
+/// Section 17.3: only the room speaks in its namespaces.
+fn without_forged(presence: &Stanza) -> Stanza {
+    let type_ = if presence.type_ == Type::Unavailable { Type::Unavailable } else { Type::None };
+    let mut kept =
+        Stanza { lang: presence.lang.clone(), payload: presence.payload.clone(), ..Stanza::presence(type_) };
+    kept.payload.retain(|child| {
+        !matches!(
+            child.ns,
+            ns::MUC | ns::MUC_USER | ns::OCCUPANT_ID | ns::HATS | "xmpp:prosody.im/protocol/hats:1"
+        )
+    });
+    kept
+}

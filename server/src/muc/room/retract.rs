@@ -1,0 +1,92 @@
+//! A message is taken back by its author (XEP-0424): a tombstone takes its place and its id.
+
+use std::sync::Arc;
+
+use xmpp_core::{Element, Stanza, StanzaError, date, ns};
+
+use super::{Actor, Room};
+use crate::muc::log::Message;
+use crate::muc::store_away;
+use crate::muc::wire::{Entry, Request};
+use crate::storage::RoomWrite;
+use crate::storage::archive::{End, Filter};
+
+impl Room {
+    pub(super) async fn retract(
+        &mut self,
+        actor: &Actor,
+        stanza: &Stanza,
+        request: &Request,
+    ) -> Result<(), StanzaError> {
+        if self.was_said(request, &mut Default::default()).await? {
+            return Ok(());
+        }
+        let message = self.accept(actor, request)?;
+        let asked: Vec<Element> = stanza
+            .payload
+            .children()
+            .filter(|child| child.ns == ns::RETRACTION)
+            .map(|child| child.element())
+            .collect();
+        let retract = match &asked[..] {
+            [one] if one.name() == "retract" && one.elements().all(|inner| inner.ns() != ns::MODERATION) => {
+                one
+            }
+            _ => {
+                return Err(StanzaError::bad_request()
+                    .with_text("a message retracts one message, and only the room moderates"));
+            }
+        };
+        if let Some(original) = self.find_message(retract).await? {
+            if original.sender.bare() != actor.jid.bare() {
+                return Err(StanzaError::forbidden().with_text("only its author retracts a message"));
+            }
+            self.bury(
+                original,
+                Element::new("retracted", ns::RETRACTION).attr_opt("id", stanza.id.as_deref()),
+            )
+            .await?;
+        }
+        self.say(message).await
+    }
+
+    /// The message whose stanza id is the element's `id`.
+    pub(super) async fn find_message(&self, naming: &Element) -> Result<Option<Message>, StanzaError> {
+        let Some(id) = naming.attribute("id").and_then(|id| self.router.stanza_ids.decode(self.number(), id))
+        else {
+            return Ok(None);
+        };
+        let known = self
+            .history
+            .iter()
+            .chain([&self.log])
+            .flat_map(|log| &log.messages)
+            .find(|message| message.mark.id() == id)
+            .cloned();
+        if known.is_some() || id > self.log.newest().saved {
+            return Ok(known.map(Arc::unwrap_or_clone));
+        }
+        let filter = Filter { ids: Some(vec![id]), ..Filter::default() };
+        let saved =
+            self.router.store.archived(self.number(), &filter, End::Oldest, 1).await.map_err(store_away)?;
+        Ok(saved.first().and_then(|saved| Message::read(saved, self.number(), &self.router)))
+    }
+
+    pub(super) async fn bury(&mut self, mut message: Message, retracted: Element) -> Result<(), StanzaError> {
+        // An author does not cover a moderator's tombstone, nor anybody a retraction.
+        if message.stanza.payload.has_ns(ns::RETRACTION) && !message.stanza.payload.has("body", ns::CLIENT) {
+            return Ok(());
+        }
+        message.stanza.payload.retain(|child| child.ns == ns::OCCUPANT_ID);
+        message.stanza.payload.push(&retracted.attr("stamp", date::format_utc(self.router.now())));
+        let (id, tombstone) = (message.mark.id(), message.draft(self.number()).stanza);
+        if message.mark.unsaved == 0 {
+            self.write(|fence| RoomWrite::Retract { fence, id, tombstone }).await?;
+        }
+        message.stanza = self.router.with_stanza_id(&message.stanza, &self.jid, self.number(), id);
+        let message = Arc::new(message);
+        self.history.iter_mut().chain([&mut self.log]).for_each(|log| log.replace(&message));
+        self.publish(Entry::Retracted(message));
+        Ok(())
+    }
+}

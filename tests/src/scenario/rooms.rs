@@ -1,0 +1,68 @@
+//! How an actor gets into a room and configures it, where that is not what a scenario is about.
+
+use super::run::{Done, Run, unexpected};
+use crate::actor::is_presence;
+use crate::xml::{CLIENT, Heard, Node};
+
+const MUC: &str = "http://jabber.org/protocol/muc";
+const MUC_USER: &str = "http://jabber.org/protocol/muc#user";
+
+impl Run {
+    /// The actor's name is the nick. A room that is new is unlocked, and its address is `{room}` from now on.
+    pub(super) async fn enter_room(&mut self, name: &str, room: &str) -> Done {
+        if self.role(name)?.connection.is_none() {
+            self.log_in(name).await?;
+        }
+        let jid = format!("{room}@conference.localhost");
+        let join =
+            format!("<presence to='{jid}/{name}'><x xmlns='{MUC}'><history maxstanzas='0'/></x></presence>");
+        self.known.insert(room.to_owned(), jid);
+        self.say(name, &join).await?;
+        let mut created = false;
+        loop {
+            match self.next_but_requests(name).await? {
+                Some(Heard::Element(node)) if node.find("subject", CLIENT).is_some() => break,
+                Some(Heard::Element(node)) if is_presence(&node) && node.attribute("type").is_none() => {
+                    created |= statuses(&node).any(|code| code == "201");
+                }
+                other => return Err(unexpected("occupants, and the subject", other.as_ref())),
+            }
+        }
+        if created {
+            self.configure_room(name, room).await?;
+        }
+        self.all_pass_over(is_presence).await
+    }
+
+    /// The phrase is `ROOM [FIELD=VALUE ..]`, with fields as they are named behind `muc#roomconfig_`.
+    pub(super) async fn configure_room(&mut self, name: &str, phrase: &str) -> Done {
+        let mut words = phrase.split(' ');
+        let room = words.next().unwrap_or_default();
+        let mut fields = String::new();
+        for word in words {
+            let (field, value) = word.split_once('=').ok_or("write `configures ROOM FIELD=VALUE ..`")?;
+            fields += &format!("<field var='muc#roomconfig_{field}'><value>{value}</value></field>");
+        }
+        let form =
+            format!("<query xmlns='{MUC}#owner'><x xmlns='jabber:x:data' type='submit'>{fields}</x></query>");
+        self.say(
+            name,
+            &format!("<iq type='set' id='configure' to='{room}@conference.localhost'>{form}</iq>"),
+        )
+        .await?;
+        self.all_pass_over(|node| node.name == "message" && statuses(node).next().is_some()).await?;
+        let iq = self.element(name, "iq", CLIENT).await?;
+        match iq.attribute("type") {
+            Some("result") => Ok(()),
+            _ => Err(format!("expected: a result\ngot:      {iq}")),
+        }
+    }
+}
+
+fn statuses(stanza: &Node) -> impl Iterator<Item = &str> {
+    stanza
+        .find("x", MUC_USER)
+        .into_iter()
+        .flat_map(Node::elements)
+        .filter_map(|child| child.attribute("code"))
+}

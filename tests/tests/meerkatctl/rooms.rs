@@ -1,0 +1,58 @@
+use crate::client::Client;
+use crate::server::Server;
+
+const HALL: &str = "hall@conference.localhost";
+
+#[test]
+fn a_room_from_its_making_to_its_end() {
+    let server = Server::start();
+    server.account("romeo");
+    server.account("juliet");
+    let muc = |words: &str| server.ctl(&format!("muc {words} --room {HALL}").split(' ').collect::<Vec<_>>());
+    assert_eq!(muc("listRoomUsers").refused(), format!("there is no room {HALL}"));
+    muc("createInstantRoom --owner romeo@localhost").done();
+    assert_eq!(
+        muc("createInstantRoom --owner juliet@localhost").refused(),
+        format!("the room {HALL} exists already")
+    );
+    muc("changeRoomConfiguration --set membersonly=1 --set roomname=Feast").done();
+    assert!(muc("changeRoomConfiguration --set torches=1").refused().starts_with("torches=1 is not"));
+    assert!(muc("getRoomConfig").done().contains("membersonly=1\n"));
+    assert_eq!(server.json(&["muc", "listRooms"])["muc"]["listRooms"][0]["title"], "Feast");
+    assert!(!server.ctl(&["account", "listUsers", "--domain", "localhost"]).done().contains(HALL));
+
+    muc("inviteUser --sender romeo@localhost --recipient juliet@localhost").done();
+    assert!(muc("listRoomAffiliations --affiliation MEMBER").done().contains("juliet@localhost"));
+    let mut juliet = Client::login(server.client_port(), "juliet", "balcony");
+    juliet.appear();
+    juliet.hear("<invite from='romeo@localhost'");
+    for (command, sign) in [
+        ("sendMessageToRoom --body Welcome", "<body>Welcome"),
+        ("setUserRole --nick rose --role visitor", "role='visitor'"),
+        ("kickUser --nick rose", "code='307'"),
+        ("setUserAffiliation --user juliet@localhost --affiliation admin", "affiliation='admin'"),
+        ("deleteRoom --reason Day", "<destroy><reason>Day"),
+    ] {
+        juliet.send(&format!(
+            "<presence to='{HALL}/rose'><x xmlns='http://jabber.org/protocol/muc'/></presence>"
+        ));
+        juliet.hear("<subject");
+        assert!(muc("listRoomUsers").done().contains("juliet@localhost/balcony"));
+        muc(command).done();
+        juliet.hear(sign);
+    }
+    assert!(!server.ctl(&["muc", "listRooms"]).done().contains(HALL));
+}
+
+/// XEP-0045 section 11.2.
+#[test]
+fn occupants_are_told_when_the_server_stops() {
+    let server = Server::start();
+    server.account("juliet");
+    let mut juliet = Client::login(server.client_port(), "juliet", "balcony");
+    juliet
+        .send(&format!("<presence to='{HALL}/rose'><x xmlns='http://jabber.org/protocol/muc'/></presence>"));
+    juliet.hear("<subject");
+    server.ctl(&["stop"]).done();
+    juliet.hear("code='332'");
+}
