@@ -11,7 +11,7 @@
 //! ```text
 //! 1  what the first release writes
 //! 2  the command V and the request V, by which the version rises (`command.rs`, `envelope.rs`)
-//! 3  claims in the session table (`owner_node.rs`); the peer messages of routes to other servers and components, and of rooms
+//! 3  claims in the session table (`owner_node.rs`); the peer messages of routes to other servers and components, of rooms and of PubSub
 //! ```
 //!
 //! A new kind of command, request or peer message, and another form of one, belongs to the newest version of this table; once

@@ -1,6 +1,7 @@
-//! What clients can do, as their entity capabilities say (XEP-0115): verified, shared by all sessions
+//! What clients can do, as their entity capabilities say (XEP-0115, XEP-0390): verified, shared by all sessions
 //! that announce the same, bounded. `modules/caps.rs` fills it; who wants to know reads [`Capabilities::of`].
 
+pub mod hash_set;
 pub mod verification;
 
 use std::num::NonZeroUsize;
@@ -92,7 +93,7 @@ impl Capabilities {
         self.known.lock().cap().get()
     }
 
-    fn find(&self, key: &str) -> Option<Arc<Info>> {
+    pub fn find(&self, key: &str) -> Option<Arc<Info>> {
         self.known.lock().get(key).cloned()
     }
 

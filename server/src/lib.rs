@@ -29,6 +29,8 @@ pub mod node;
 pub mod passwords;
 pub mod plugins;
 pub mod process;
+pub mod pubsub;
+mod rate_limit;
 pub mod retention;
 pub mod router;
 pub mod s2s;

@@ -6,7 +6,8 @@ use std::sync::Arc;
 use xmpp_core::{Element, ns};
 
 use crate::router::hooks::{
-    AnswerIq, OnDelivered, OnOffline, OnReceived, OnRemote, OnRooms, OnSent, OnSession, RegisterAccount,
+    AnswerIq, OnDelivered, OnOffline, OnPubsub, OnReceived, OnRemote, OnRooms, OnSent, OnSession,
+    RegisterAccount,
 };
 
 /// The askers whom a handler answers, and about whom.
@@ -37,6 +38,7 @@ pub struct ModuleRegistry {
     pub session: Vec<(&'static str, Arc<dyn OnSession>)>,
     pub remote: Vec<(&'static str, Arc<dyn OnRemote>)>,
     pub rooms: Option<Arc<dyn OnRooms>>,
+    pub pubsub: Option<Box<dyn OnPubsub>>,
     /// By namespace of the query.
     pub server_iq: HashMap<&'static str, (&'static str, Arc<dyn AnswerIq>)>,
     pub account_iq: HashMap<&'static str, (&'static str, Arc<dyn AnswerIq>)>,
@@ -66,6 +68,7 @@ pub struct Identity {
 }
 
 /// A service of each served domain, at `LABEL.DOMAIN`. DNS need know of it only for the sake of other servers.
+#[derive(Default)]
 pub struct Service {
     /// As disco shows it.
     pub name: &'static str,
@@ -73,6 +76,8 @@ pub struct Service {
     pub has_rooms: bool,
     /// By namespace of the query, disco's included.
     pub iq: HashMap<&'static str, Arc<dyn AnswerIq>>,
+    /// For messages to its domain. One that it passes is refused.
+    pub message: Option<Arc<dyn OnReceived>>,
 }
 
 /// A disco extension of the domain (XEP-0128), an `x` of `jabber:x:data`; nothing where there is
@@ -122,6 +127,10 @@ impl RegistryBuilder {
 
     pub fn on_rooms(&mut self, hook: Arc<dyn OnRooms>) {
         self.registry.rooms = Some(hook);
+    }
+
+    pub fn on_pubsub(&mut self, hook: Box<dyn OnPubsub>) {
+        self.registry.pubsub = Some(hook);
     }
 
     pub fn archives(&mut self) {

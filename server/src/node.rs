@@ -42,6 +42,7 @@ use crate::modules::{self, Parts};
 use crate::muc::Rooms;
 use crate::passwords::Passwords;
 use crate::plugins;
+use crate::pubsub::Pubsub;
 use crate::router::peers::{Drain, PeerReceiver};
 use crate::router::{Router, StanzaIds};
 use crate::s2s::S2s;
@@ -68,6 +69,7 @@ pub struct Node {
     components: Arc<Components>,
     pub directory: Arc<Directory>,
     pub rooms: Arc<Rooms>,
+    pub pubsub: Arc<Pubsub>,
     pub uploads: Arc<Uploads>,
     /// Over the store, where there are cold files or may be.
     pub cold: Option<Arc<Cold>>,
@@ -226,7 +228,9 @@ impl Node {
         let events = events(&config, &store, StanzaIds::new(&stanza_id_key), &expiry, &metrics)?;
         let uploads = uploads(&live, data_dir, &store, &expiry, &directory, &metrics).await?;
         let rooms = Rooms::start(&router, live.clone(), &shared_key::<32>(&store, "muc.occupant_ids").await?);
+        let pubsub = Pubsub::start(&router, live.clone());
         let parts = Parts {
+            pubsub: pubsub.clone(),
             rooms: rooms.clone(),
             config: config.clone(),
             live: live.clone(),
@@ -270,6 +274,7 @@ impl Node {
             s2s,
             directory,
             rooms,
+            pubsub,
             uploads,
             cold,
             events,

@@ -17,6 +17,7 @@ pub mod nodes;
 pub mod numbers;
 pub mod observer;
 pub mod outbox;
+pub mod pubsub;
 pub mod refusal;
 pub mod rooms;
 pub mod roster;
@@ -45,6 +46,7 @@ pub use leases::{Job, Lease, Leases};
 pub use nodes::{ClusterRow, NodeRow, NodeState, Nodes};
 pub use observer::{Crowded, InState, Operation, Plugin, Pooled, StoreObserver, Unwatched, watched};
 pub use outbox::{Deleted, Outbox, OutboxPosition, OutboxRow, OutboxSize};
+pub use pubsub::PubsubStore;
 pub use rooms::{ClaimedRoom, Fence, ItemChange, RoomItem, RoomStore, RoomWrite};
 pub use roster::{Roster, RosterChange, RosterItem, RosterLimits, RosterVersion, Subscription};
 pub use schema::{Finish, SchemaStatus, Upgrade};
@@ -252,6 +254,7 @@ pub trait Store:
     }
     /// Can it be written now? For `/readyz` and the operator; the reason when not.
     fn health<'a>(&'a self) -> StoreFut<'a, ()>;
+    fn pubsub(&self) -> &dyn PubsubStore;
     /// The catalogue of the cold archive, where the store has one.
     fn catalogue(&self) -> Option<&dyn Catalogue> {
         None

@@ -111,6 +111,7 @@ impl TestServer {
             directory: directory.clone(),
             uploads: Arc::new(uploads),
             rooms: crate::muc::Rooms::start(&router, live.clone(), &[7; 32]),
+            pubsub: crate::pubsub::Pubsub::start(&router, live.clone()),
             events: None,
         };
         let mut modules = modules::install(&parts).expect("modules that do not contradict each other");

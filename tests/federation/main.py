@@ -10,7 +10,7 @@ import traceback
 
 import lab
 import load
-from checks import ALL, bad_servers, components, domains, outages, peers, rooms, routes  # noqa: F401
+from checks import ALL, bad_servers, components, domains, outages, peers, pubsub, rooms, routes  # noqa: F401
 
 AT_A_TIME = 4
 SECONDS_EACH = 300

@@ -22,7 +22,7 @@ class Server:
         self.pem = pem or lab.certificate(self.domain, **certificate)
         (self.folder / "data").mkdir(parents=True)
         lab.publish(*(f"_xmpp-server._tcp.{label}{self.domain}. SRV 5 1 5269 {self.name}."
-                      for label in ("", "conference.", "gate.", "upload.")))
+                      for label in ("", "conference.", "gate.", "pubsub.", "upload.")))
 
     async def start(self):
         self.process = lab.spawn(self.command, self.folder / "log", env=os.environ | self.environment)

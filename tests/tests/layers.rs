@@ -92,6 +92,19 @@ const RULES: &[Rule] = &[
         why: "rooms know the router and storage, and no socket",
     },
     Rule {
+        layer: "server/src/pubsub",
+        except: &[],
+        never: &[
+            "crate::modules",
+            "crate::plugins",
+            "crate::c2s",
+            "crate::s2s",
+            "crate::streams",
+            "crate::node",
+        ],
+        why: "PubSub knows the router and storage, and no socket",
+    },
+    Rule {
         layer: "server/src/ctl",
         except: &[],
         never: &["crate::node", "crate::router", "crate::session", "crate::storage", "tokio::"],

@@ -80,6 +80,8 @@ pub struct StanzaError {
     pub extra: Option<Box<Element>>,
     /// Who found the error, where it is not the address in `from`.
     pub by: Option<Jid>,
+    /// The number of XEP-0086, for a client that goes by nothing else. It is written, and never read.
+    pub legacy_code: Option<u16>,
 }
 
 impl Condition {
@@ -183,7 +185,7 @@ impl StanzaError {
     /// With the condition's own type.
     pub fn new(condition: Condition) -> StanzaError {
         let type_ = condition.default_type();
-        StanzaError { type_, condition, address: None, text: None, extra: None, by: None }
+        StanzaError { type_, condition, address: None, text: None, extra: None, by: None, legacy_code: None }
     }
 
     pub fn with_type(mut self, type_: ErrorType) -> StanzaError {
@@ -294,6 +296,7 @@ impl StanzaError {
         let mut error = Element::new("error", ns::CLIENT)
             .attr("type", self.type_.as_str())
             .attr_opt("by", self.by.as_ref())
+            .attr_opt("code", self.legacy_code.map(|code| code.to_string()))
             .child(condition);
         if let Some(text) = &self.text {
             error.push(Element::new("text", ns::STANZAS).attr("xml:lang", "en").text(text));

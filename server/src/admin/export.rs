@@ -9,9 +9,12 @@ use xmpp_core::date::format_utc;
 
 use super::connection::Output;
 use super::mam::account;
+use super::pubsub::{describe, list_items};
 use super::{Admin, Answer, listed};
+use crate::pubsub::node::Nodes;
 use crate::storage::archive::{End, Filter};
 use crate::storage::outbox::Item;
+use crate::storage::pubsub::NodeFilter;
 use crate::storage::{Account, MessageId, OutboxPosition, OutboxRow, Saved, Subscription};
 
 /// Messages that are read from the store at one time.
@@ -39,6 +42,7 @@ pub(super) async fn export(admin: &Admin, user: &str, output: &mut Output) -> An
     export.waiting().await?;
     export.events().await?;
     export.files().await?;
+    export.pubsub().await?;
     tracing::info!(jid = %export.account.jid, "an operator exported an account's data");
     listed()
 }
@@ -189,6 +193,25 @@ impl Export<'_> {
                 self.put("files", file).await?;
             }
         }
+    }
+
+    /// Its own nodes, and those that it has made at the service.
+    async fn pubsub(&mut self) -> Done {
+        let (store, filter) = (&*self.admin.node.router.store, NodeFilter::OfAccount(self.account.number));
+        self.begin("pubsubNodes").await?;
+        let mut nodes = Nodes::of(store, filter);
+        while let Some(node) = nodes.next().await? {
+            self.put("pubsubNodes", describe(&node)).await?;
+        }
+        self.begin("pubsubItems").await?;
+        let mut nodes = Nodes::of(store, filter);
+        while let Some(node) = nodes.next().await? {
+            list_items(self.admin, &node, self.output, |item| {
+                json!(Exported { part: "pubsubItems".into(), value: Some(item) })
+            })
+            .await?;
+        }
+        Ok(())
     }
 
     fn message(&self, Saved { id, time, stanza, .. }: Saved) -> Value {

@@ -16,6 +16,7 @@ pub mod mam;
 pub mod muc;
 pub mod password;
 pub mod protocol;
+pub mod pubsub;
 mod refusals;
 mod reload;
 pub mod roster;
@@ -66,6 +67,9 @@ pub enum Command {
     /// Rooms: make, configure, list, invite, kick, destroy
     #[command(subcommand)]
     Muc(muc::MucCommand),
+    /// PubSub nodes of accounts and of the service: list, purge, delete
+    #[command(subcommand)]
+    Pubsub(pubsub::PubsubCommand),
     /// The server: status, log level, configuration
     #[command(subcommand)]
     Server(server::ServerCommand),
@@ -151,6 +155,7 @@ impl Command {
             Command::Roster(command) => command.run(admin, output).await,
             Command::Mam(command) => command.run(admin, output).await,
             Command::Muc(command) => command.run(admin, output).await,
+            Command::Pubsub(command) => command.run(admin, output).await,
             Command::Server(command) => command.run(admin).await,
             Command::Stanza(command) => command.run(admin).await,
             Command::Upload(command) => command.run(admin, output).await,

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use xmpp_core::forms::{self, Submitted};
-use xmpp_core::{BareJid, Condition, Element, ErrorType, Stanza, StanzaError, Type, ns};
+use xmpp_core::{BareJid, Element, Stanza, Type, ns};
 
 use super::account::domain_name;
 use super::connection::Output;
@@ -246,7 +246,7 @@ impl Target<'_> {
     async fn ask(&self, from: Option<String>, stanza: Stanza) -> Result<Option<Element>, Refusal> {
         let (node, from) =
             (&self.admin.node, from.map_or(Ok(self.jid.jid()), |from| refusals::address(&from))?);
-        node.rooms.command(&self.jid, from, stanza, &node.router).await.map_err(refusal)
+        node.rooms.command(&self.jid, from, stanza, &node.router).await.map_err(refusals::of_stanza_error)
     }
 
     async fn get(&self, query: Element) -> Result<Element, Refusal> {
@@ -277,7 +277,7 @@ impl Target<'_> {
         if node.router.is_served(owner.domain()) {
             super::mam::account(self.admin, owner.as_str()).await?;
         }
-        node.rooms.create(&self.jid, &owner, &node.router).await.map_err(refusal)?;
+        node.rooms.create(&self.jid, &owner, &node.router).await.map_err(refusals::of_stanza_error)?;
         let item =
             Element::new("item", ns::MUC_ADMIN).attr("jid", owner.as_str()).attr("affiliation", "owner");
         self.set(item.attr_opt("nick", nick), &format!("made, and owned by {owner}")).await
@@ -375,15 +375,4 @@ fn check_service(admin: &Admin, domain: &str) -> Result<(), Refusal> {
             format!("this server has no rooms at {domain}; they are at conference.DOMAIN"),
         )),
     }
-}
-
-fn refusal(error: StanzaError) -> Refusal {
-    let code = match error.condition {
-        _ if error.type_ == ErrorType::Wait => Code::Unavailable,
-        Condition::ItemNotFound => Code::NotFound,
-        Condition::Conflict => Code::Exists,
-        Condition::JidMalformed => Code::BadAddress,
-        _ => Code::BadRequest,
-    };
-    Refusal::new(code, error.text.unwrap_or_else(|| error.condition.as_str().to_owned()))
 }

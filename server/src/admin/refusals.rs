@@ -1,11 +1,23 @@
 //! What the rest of the server refuses, in the operator's words; and addresses that are not what they
 //! should be.
 
-use xmpp_core::{BareJid, ErrorType, Jid, StanzaError};
+use xmpp_core::{BareJid, Condition, ErrorType, Jid, StanzaError};
 
 use super::protocol::{Code, Refusal};
 use crate::directory::DirectoryError;
 use crate::storage::StoreError;
+
+/// The answer of a room or a node to a command.
+pub fn of_stanza_error(error: StanzaError) -> Refusal {
+    let code = match error.condition {
+        _ if error.type_ == ErrorType::Wait => Code::Unavailable,
+        Condition::ItemNotFound => Code::NotFound,
+        Condition::Conflict => Code::Exists,
+        Condition::JidMalformed => Code::BadAddress,
+        _ => Code::BadRequest,
+    };
+    Refusal::new(code, error.text.unwrap_or_else(|| error.condition.as_str().to_owned()))
+}
 
 impl From<DirectoryError> for Refusal {
     fn from(error: DirectoryError) -> Refusal {

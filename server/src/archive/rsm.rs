@@ -38,19 +38,30 @@ impl Page {
             .map_or(self.index, |after| all.partition_point(|(key, _)| key <= after))
             .min(end);
         let start = if self.before.is_some() { start.max(end.saturating_sub(self.max)) } else { start };
-        let (keys, items): (Vec<_>, _) = all.drain(start..end.min(start + self.max)).unzip();
-        let element = |name, text: &str| Element::new(name, ns::RSM).text(text);
-        let set = Element::new("set", ns::RSM)
-            .children(keys.first().map(|key| element("first", key).attr("index", start.to_string())))
-            .children(keys.last().map(|key| element("last", key)));
-        (items, set.child(element("count", &count.to_string())))
+        let (keys, items): (Vec<String>, _) = all.drain(start..end.min(start + self.max)).unzip();
+        (
+            items,
+            indexed_set(
+                keys.first().cloned().zip(keys.last().cloned()),
+                Some(start as u64),
+                Some(count as u64),
+            ),
+        )
     }
 }
 
 pub fn set(edges: Option<(String, String)>, count: Option<u64>) -> Element {
+    indexed_set(edges, None, count)
+}
+
+pub fn indexed_set(edges: Option<(String, String)>, index: Option<u64>, count: Option<u64>) -> Element {
     let mut set = Element::new("set", ns::RSM);
     if let Some((first, last)) = edges {
-        set.push(Element::new("first", ns::RSM).text(&first));
+        set.push(
+            Element::new("first", ns::RSM)
+                .attr_opt("index", index.map(|index| index.to_string()))
+                .text(&first),
+        );
         set.push(Element::new("last", ns::RSM).text(&last));
     }
     if let Some(count) = count {

@@ -119,9 +119,8 @@ impl Task {
     /// A stanza that is sent again, or came while the client was away, says when it came. An IQ needs no date.
     pub(super) fn write_delayed(&self, delivery: &Delivery, out: &mut Vec<u8>) {
         let mut stanza = delivery.stanza.clone();
-        // A room dates its history itself, and gives no time for presence.
-        let is_dated =
-            delivery.is_of_room() && (delivery.time == 0 || stanza.payload.has("delay", ns::DELAY));
+        // A room's history and last items have their dates, and a room gives no time for presence.
+        let is_dated = delivery.is_shared() && (delivery.time == 0 || stanza.payload.has("delay", ns::DELAY));
         if stanza.kind != Kind::Iq && !is_dated {
             add_delay(&mut stanza, self.session.jid.domain(), delivery.time);
         }

@@ -76,11 +76,18 @@ fn mergeable(stanza: &Stanza) -> Option<&Jid> {
     if plain && !of_a_room { stanza.from.as_ref() } else { None }
 }
 
-/// May it wait while nobody looks (XEP-0352 section 5)? Presence and chat states may, and copies of chat
+/// May it wait while nobody looks (XEP-0352 section 5)? Presence, events and chat states may, and copies of chat
 /// states: a conversation on another client would wake this one all the time.
 pub fn is_unimportant(stanza: &Stanza) -> bool {
     match stanza.kind {
         Kind::Presence => matches!(stanza.type_, Type::None | Type::Unavailable),
+        // A displayed mark takes a notification off the screen.
+        Kind::Message
+            if stanza.payload.has("event", ns::PUBSUB_EVENT) && !stanza.payload.has("body", ns::CLIENT) =>
+        {
+            let event = stanza.payload.get("event", ns::PUBSUB_EVENT);
+            event.iter().flat_map(Element::elements).all(|news| news.attribute("node") != Some(ns::DISPLAYED))
+        }
         Kind::Message => stanza.payload.children().all(|child| {
             says_little(child.name, child.ns) || (child.ns == ns::CARBONS && copies_little(&child.element()))
         }),

@@ -165,6 +165,10 @@ impl Cold {
 }
 
 impl Store for Cold {
+    fn pubsub(&self) -> &dyn PubsubStore {
+        self.store.pubsub()
+    }
+
     fn write<'a>(&'a self, write: Write) -> StoreFut<'a, Written> {
         Box::pin(async move {
             let (lease, inner) = match &write {

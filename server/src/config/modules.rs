@@ -1,7 +1,7 @@
 //! `[modules]`: one section per module that has something to set.
 
 use super::words::words;
-use super::{ColdArchive, Inbox, Limit, Muc, MucLight, Uri};
+use super::{ColdArchive, Inbox, Limit, Muc, MucLight, Pep, Pubsub, Uri};
 
 settings! {
     /// What goes beyond RFC 6120 and 6121, one section per module.
@@ -20,6 +20,10 @@ settings! {
         section muc_light: MucLight = MucLight::default();
         /// The list of an account's conversations (XEP-0430, and MongooseIM's).
         section inbox: Inbox = Inbox::default();
+        /// The PubSub nodes of each account (XEP-0163): encryption keys, avatars, bookmarks.
+        section pep: Pep = Pep::default();
+        /// The service pubsub.DOMAIN (XEP-0060). Its bounds hold for the nodes of accounts too.
+        section pubsub: Pubsub = Pubsub::default();
         /// Files uploaded over HTTP (XEP-0363).
         section upload: Upload = Upload::default();
         /// Copies to one's own other sessions (XEP-0280).

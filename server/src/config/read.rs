@@ -15,8 +15,6 @@ const NOT_YET: &[&str] = &[
     "listen.admin",
     "listen.http",
     "modules.mam",
-    "modules.pep",
-    "modules.pubsub",
     "modules.push",
     "modules.http_upload",
     "outbox",

@@ -2,6 +2,7 @@
 
 mod federation;
 mod muc;
+mod pubsub;
 
 use std::io::{self, Write};
 use std::net::SocketAddr;
@@ -39,6 +40,7 @@ pub fn item(out: &mut impl Write, command: &Command, item: &Value) -> io::Result
         Command::S2s(S2sCommand::List {}) => typed(item, federation::stream),
         Command::S2s(_) => typed(item, federation::stream_in_full),
         Command::Muc(_) => typed(item, muc::line),
+        Command::Pubsub(_) => pubsub::line(item),
         Command::Domain(_) => typed(item, federation::domain),
         _ => text(item),
     };

@@ -33,7 +33,7 @@ fn the_commands_are_those_that_scripts_know() {
         mam verify, mam purge, mam count, mam cold move, mam cold verify, \
         muc createInstantRoom, muc deleteRoom, muc listRooms, muc listRoomUsers, muc listRoomAffiliations, \
         muc setUserAffiliation, muc setUserRole, muc kickUser, muc inviteUser, muc sendMessageToRoom, \
-        muc getRoomConfig, muc changeRoomConfiguration, \
+        muc getRoomConfig, muc changeRoomConfiguration, pubsub nodes, pubsub items, pubsub delete, pubsub purge, \
         server status, server version, server getLoglevel, server setLoglevel, server reload, server doctor, server finishUpgrade, server flush, server stop, \
         stanza sendMessage, stanza sendStanza, upload test, upload list, upload remove, upload usage, \
         s2s list, s2s status, s2s close, \

@@ -1,5 +1,5 @@
-//! Entity capabilities (XEP-0115): our own in the stream features and under their disco node; those of
-//! clients asked for once per hash, verified before they are believed, and kept over restarts.
+//! Entity capabilities (XEP-0115, XEP-0390): our own in the stream features and under their disco node; those of clients and
+//! of contacts on other servers asked for once per hash, verified before they are believed, and kept over restarts.
 
 use std::sync::Arc;
 
@@ -7,14 +7,14 @@ use ahash::HashMap;
 use arc_swap::ArcSwap;
 use bytes::Bytes;
 use parking_lot::Mutex;
-use xmpp_core::{Element, Jid, Kind, Stanza, Type, ns};
+use xmpp_core::{BareJid, Element, Jid, Kind, Stanza, Type, ns};
 
 use crate::capabilities::verification::{Hash, ver};
-use crate::capabilities::{Capabilities, Heard, INFO_MAX_BYTES, Info};
+use crate::capabilities::{Capabilities, Heard, INFO_MAX_BYTES, Info, hash_set};
 use crate::config::Config;
 use crate::module_registry::{Module, ModuleRegistry, RegistryBuilder, Scope};
 use crate::router::Router;
-use crate::router::hooks::{Answer, OnSent, OnSession, RoutedStanza, Verdict};
+use crate::router::hooks::{Answer, OnRemote, OnSent, OnSession, RoutedStanza, Verdict};
 use crate::session::Session;
 use crate::storage::Write;
 use crate::telemetry::bound::Bound;
@@ -25,7 +25,9 @@ const COLLECTION: &str = "caps";
 /// The longest attributes of `<c/>` that are looked at: SHA-512 in base64 has 88 bytes.
 const VER_MAX_BYTES: usize = 128;
 const NODE_MAX_BYTES: usize = 1023;
-/// Sessions that stand by to be asked when the first one's answer proves nothing.
+/// Remote resources that wait for one hash. Sessions all do.
+const REMOTE_WAITING: usize = 256;
+/// Others that are asked when the first one's answer proves nothing.
 const SUBSTITUTES: usize = 8;
 
 pub struct Caps {
@@ -45,13 +47,27 @@ struct Finder {
     capabilities: Arc<Capabilities>,
     /// What is being found out, and who else announced it meanwhile. A plain lock: nothing waits
     /// under it.
-    asking: Mutex<HashMap<Arc<str>, Vec<Arc<Session>>>>,
+    asking: Mutex<HashMap<Arc<str>, Waiting>>,
+}
+
+/// By its address, and the account that it is or shows its presence.
+type Waiting = HashMap<(Jid, BareJid), Announcer>;
+
+#[derive(Clone)]
+enum Announcer {
+    Session(Arc<Session>),
+    Contact(Jid, BareJid),
+}
+
+enum Proof {
+    Ver(Hash),
+    HashSet(&'static aws_lc_rs::digest::Algorithm),
 }
 
 /// What a `<c/>` announces.
 struct Announced {
     /// `None` for a function that this server does not have.
-    hash: Option<Hash>,
+    hash: Option<Proof>,
     ver: String,
     key: Arc<str>,
     /// The disco node under which the client explains it.
@@ -65,11 +81,15 @@ impl Caps {
     }
 
     fn hear(&self, session: &Arc<Session>, presence: &Stanza, router: &Arc<Router>) {
-        if let Some(announced) = Announced::read(presence, session)
-            && self.finder.capabilities.hear(session, &announced.key) == Heard::New
-        {
-            let most = self.live.load().modules.caps.pending_queries as usize;
-            self.finder.begin(session, announced, most, router);
+        let Some(announced) = Announced::read(presence, session) else { return };
+        match self.finder.capabilities.hear(session, &announced.key) {
+            Heard::New => self.finder.begin(
+                Announcer::Session(session.clone()),
+                announced,
+                self.live.load().modules.caps.pending_queries as usize,
+                router,
+            ),
+            Heard::Settled => tell_hooks(session, router),
         }
     }
 
@@ -96,6 +116,9 @@ impl Module for Caps {
     fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
         host.feature(ns::CAPS, Scope::Server);
         host.on_sent(self.clone());
+        if self.live.load().modules.pep.enabled {
+            host.on_remote(self.clone());
+        }
         host.on_session(self.clone());
         let this = self.clone();
         // Section 6.3.
@@ -113,10 +136,28 @@ impl Module for Caps {
 
 impl OnSent for Caps {
     fn on_sent<'a>(&'a self, routed: &'a mut RoutedStanza, router: &'a Arc<Router>) -> Answer<'a, Verdict> {
-        if let Some(session) = routed.session() {
+        if matches!(routed.stanza.kind, Kind::Presence)
+            && let Some(session) = routed.session()
+        {
             self.hear(session, &routed.stanza, router);
         }
         Answer::Now(Verdict::Pass)
+    }
+}
+
+impl OnRemote for Caps {
+    fn on_contact_presence(&self, contact: &Jid, account: &BareJid, presence: &Stanza, router: &Arc<Router>) {
+        let Some(announced) = Announced::by(contact, presence).filter(|announced| announced.hash.is_some())
+        else {
+            return;
+        };
+        let contact = Announcer::Contact(contact.clone(), account.clone());
+        // The other half is for sessions alone.
+        let most = self.live.load().modules.caps.pending_queries.div_ceil(2) as usize;
+        match self.finder.capabilities.find(&announced.key) {
+            Some(info) => contact.tell(&info, router),
+            None => self.finder.begin(contact, announced, most, router),
+        }
     }
 }
 
@@ -134,28 +175,99 @@ impl OnSession for Caps {
     }
 }
 
+fn tell_hooks(session: &Arc<Session>, router: &Arc<Router>) {
+    router.modules().session.iter().for_each(|(_, hook)| hook.on_capabilities(session, router));
+}
+
+impl Announcer {
+    fn key(&self) -> (Jid, BareJid) {
+        match self {
+            Announcer::Session(session) => (session.jid.clone(), session.jid.bare()),
+            Announcer::Contact(jid, account) => (jid.clone(), account.clone()),
+        }
+    }
+
+    async fn ask(&self, query: &Element, router: &Arc<Router>) -> Option<Stanza> {
+        match self {
+            Announcer::Session(session) => {
+                router.ask(session, Jid::new(None, session.jid.domain(), None).ok()?, Type::Get, query).await
+            }
+            Announcer::Contact(jid, account) => {
+                router
+                    .send_and_wait(
+                        Stanza::iq(Type::Get, "")
+                            .with_from(account.jid())
+                            .with_to(jid.clone())
+                            .with_child(query),
+                    )
+                    .await
+            }
+        }
+    }
+
+    fn tell(&self, info: &Arc<Info>, router: &Arc<Router>) {
+        match self {
+            Announcer::Session(session) => tell_hooks(session, router),
+            Announcer::Contact(jid, account) => router
+                .modules()
+                .remote
+                .iter()
+                .for_each(|(_, hook)| hook.on_capabilities(jid, account, info, router)),
+        }
+    }
+}
+
 impl Announced {
-    /// `None` without capabilities, and for those of the format before version 1.4, which prove
-    /// nothing (section 10).
+    /// Of a session's broadcast.
     fn read(stanza: &Stanza, session: &Session) -> Option<Announced> {
-        let broadcast = stanza.kind == Kind::Presence && stanza.type_ == Type::None && stanza.to.is_none();
-        let c = broadcast.then(|| stanza.payload.get("c", ns::CAPS)).flatten()?;
+        (stanza.kind == Kind::Presence && stanza.to.is_none()).then(|| Announced::by(&session.jid, stanza))?
+    }
+
+    /// Of both kinds, that of XEP-0390 counts.
+    fn by(jid: &Jid, presence: &Stanza) -> Option<Announced> {
+        let c = |namespace| presence.payload.get("c", namespace).filter(|_| presence.type_ == Type::None);
+        c(ns::CAPS_2)
+            .and_then(|c| c.elements().find_map(Announced::of_hash))
+            .or_else(|| Announced::of_ver(&c(ns::CAPS)?, jid))
+    }
+
+    fn of_hash(hash: &Element) -> Option<Announced> {
+        let (name, ver) = (
+            hash.attribute("algo")?,
+            Some(hash.content().trim().to_owned()).filter(|ver| ver.len() <= VER_MAX_BYTES)?,
+        );
+        let (hash, node) =
+            (Some(Proof::HashSet(hash_set::algorithm(name)?)), format!("{}#{name}.{ver}", ns::CAPS_2));
+        Some(Announced { hash, ver, key: node.as_str().into(), node })
+    }
+
+    /// `None` for the format before version 1.4, which proves nothing (section 10).
+    fn of_ver(c: &Element, jid: &Jid) -> Option<Announced> {
         let (name, node, ver) = (c.attribute("hash")?, c.attribute("node")?, c.attribute("ver")?);
         if name.len() > VER_MAX_BYTES || ver.len() > VER_MAX_BYTES || node.len() > NODE_MAX_BYTES {
             return None;
         }
-        let hash = Hash::from_name(name);
+        let hash = Hash::from_name(name).map(Proof::Ver);
         let key = match hash {
             Some(_) => format!("{name} {ver}"),
             // Section 5.4, item 2: true of this client alone, so that no other may share it.
-            None => format!("{name} {ver} {}", session.jid),
+            None => format!("{name} {ver} {jid}"),
         };
         Some(Announced { hash, ver: ver.to_owned(), key: key.into(), node: format!("{node}#{ver}") })
     }
 
     /// What the answer tells; nothing where it does not prove what was announced (section 5.4, item 3).
     fn prove(&self, query: &Element) -> Option<Arc<Info>> {
-        let proven = self.hash.is_none_or(|hash| ver(hash, query).as_deref() == Ok(self.ver.as_str()));
+        let proven = match self.hash {
+            None => true,
+            Some(Proof::Ver(hash)) => ver(hash, query).as_ref() == Ok(&self.ver),
+            // Not every client counts the language of its stream in.
+            Some(Proof::HashSet(algorithm)) => query
+                .lang()
+                .into_iter()
+                .chain([""])
+                .any(|lang| hash_set::hash(algorithm, query, lang).as_ref() == Some(&self.ver)),
+        };
         proven.then(|| Arc::new(Info::new(query)))
     }
 }
@@ -164,7 +276,7 @@ impl Finder {
     /// Finds out what it means in a task of its own, one per hash.
     fn begin(
         self: &Arc<Self>,
-        session: &Arc<Session>,
+        announcer: Announcer,
         announced: Announced,
         most: usize,
         router: &Arc<Router>,
@@ -172,72 +284,77 @@ impl Finder {
         let mut asking = self.asking.lock();
         let under_way = asking.len();
         match asking.get_mut(&announced.key) {
-            Some(substitutes) if substitutes.len() < SUBSTITUTES => substitutes.push(session.clone()),
-            Some(_) => {}
+            Some(waiting)
+                if waiting.len() >= REMOTE_WAITING && matches!(announcer, Announcer::Contact(..)) => {}
+            Some(waiting) => _ = waiting.insert(announcer.key(), announcer),
             // Its next presence is soon enough.
             None if under_way >= most => {
                 router.metrics.refused(Bound::PendingQueries);
-                self.capabilities.forget(session.id);
+                if let Announcer::Session(session) = announcer {
+                    self.capabilities.forget(session.id);
+                }
             }
             None => {
-                asking.insert(announced.key.clone(), Vec::new());
-                let (this, session, router) = (self.clone(), session.clone(), router.clone());
-                tokio::spawn(async move { this.find(session, &announced, &router).await });
+                asking.insert(announced.key.clone(), Waiting::default());
+                let (this, router) = (self.clone(), router.clone());
+                tokio::spawn(async move { this.find(announcer, &announced, &router).await });
             }
         }
     }
 
-    async fn find(&self, first: Arc<Session>, announced: &Announced, router: &Arc<Router>) {
-        let mut known = self.recall(announced, router).await;
-        let mut session = first;
-        loop {
-            known = known || self.ask(&session, announced, router).await;
+    /// All who announced it are told once it is known.
+    async fn find(&self, first: Announcer, announced: &Announced, router: &Arc<Router>) {
+        let (mut info, mut asked) = (self.recall(announced, router).await, vec![first]);
+        let waiting = loop {
+            if let (None, Some(announcer)) = (&info, asked.last()) {
+                info = self.ask(announcer, announced, router).await;
+            }
             let mut asking = self.asking.lock();
             // Section 5.4, item 3.9: another who announces the same may prove it.
-            match asking.get_mut(&announced.key).and_then(Vec::pop) {
-                Some(substitute) if !known => session = substitute,
-                _ => {
-                    asking.remove(&announced.key);
-                    return;
-                }
+            let others =
+                asking.get_mut(&announced.key).filter(|_| info.is_none() && asked.len() <= SUBSTITUTES);
+            match others.and_then(|others| others.extract_if(|_, _| true).next()) {
+                Some((_, substitute)) => asked.push(substitute),
+                None => break asking.remove(&announced.key).unwrap_or_default(),
             }
-        }
+        };
+        info.inspect(|info| {
+            asked.iter().chain(waiting.values()).for_each(|announcer| announcer.tell(info, router))
+        });
     }
 
     /// Was it verified before the server was started?
-    async fn recall(&self, announced: &Announced, router: &Router) -> bool {
-        let stored = match router.store.shared_item(COLLECTION, &announced.key).await {
-            Ok(stored) => stored,
-            Err(error) => {
-                tracing::debug!(%error, "stored capabilities cannot be read; the client is asked");
-                None
-            }
-        };
-        let query = stored.and_then(|stored| Element::parse(&stored).ok());
-        let info = query.and_then(|query| announced.prove(&query));
-        if let Some(info) = &info {
-            self.capabilities.learn(&announced.key, info.clone());
-        }
-        info.is_some()
+    async fn recall(&self, announced: &Announced, router: &Router) -> Option<Arc<Info>> {
+        let stored = router.store.shared_item(COLLECTION, &announced.key).await;
+        let stored = stored.inspect_err(
+            |error| tracing::debug!(%error, "stored capabilities cannot be read; the client is asked"),
+        );
+        let info = announced.prove(&Element::parse(&stored.ok()??).ok()?)?;
+        self.capabilities.learn(&announced.key, info.clone());
+        Some(info)
     }
 
-    async fn ask(&self, session: &Arc<Session>, announced: &Announced, router: &Arc<Router>) -> bool {
-        let Ok(domain) = Jid::new(None, session.jid.domain(), None) else { return false };
-        let query = Element::new("query", ns::DISCO_INFO).attr("node", &announced.node);
-        let answer = router.ask(session, domain, Type::Get, &query).await;
-        let Some(answer) = answer.filter(|answer| answer.payload.len_bytes() <= INFO_MAX_BYTES) else {
-            return false;
-        };
-        let Some(query) = answer.payload.get("query", ns::DISCO_INFO) else { return false };
+    async fn ask(
+        &self,
+        announcer: &Announcer,
+        announced: &Announced,
+        router: &Arc<Router>,
+    ) -> Option<Arc<Info>> {
+        let answer =
+            announcer.ask(&Element::new("query", ns::DISCO_INFO).attr("node", &announced.node), router).await;
+        let answer = answer.filter(|answer| answer.payload.len_bytes() <= INFO_MAX_BYTES)?;
+        let query = answer.payload.get("query", ns::DISCO_INFO)?;
+        let inherited = answer.lang.filter(|_| query.lang().is_none());
+        let query = query.attr_opt("xml:lang", inherited);
         let Some(info) = announced.prove(&query) else {
-            tracing::debug!(jid = %session.jid, "the client's capabilities are not what it announced");
-            return false;
+            tracing::debug!(jid = %announcer.key().0, "the client's capabilities are not what it announced");
+            return None;
         };
-        if announced.hash.is_none() {
-            self.capabilities.learn_of(session.id, &announced.key, info);
-            return true;
+        if let (None, Announcer::Session(session)) = (&announced.hash, announcer) {
+            self.capabilities.learn_of(session.id, &announced.key, info.clone());
+            return Some(info);
         }
-        self.capabilities.learn(&announced.key, info);
+        self.capabilities.learn(&announced.key, info.clone());
         let write = Write::SetSharedItem {
             collection: COLLECTION.to_owned(),
             key: announced.key.to_string(),
@@ -247,7 +364,7 @@ impl Finder {
         if let Err(error) = router.store.write(write).await {
             tracing::debug!(%error, "verified capabilities were not stored; they are asked for again");
         }
-        true
+        Some(info)
     }
 }
 

@@ -1,15 +1,18 @@
 //! Service discovery (XEP-0030) for domains and accounts, with extended information (XEP-0128): what the modules
-//! registered, and nothing else.
+//! registered, and an account's nodes.
 
 use std::sync::Arc;
 
-use xmpp_core::{Element, StanzaError, ns};
+use xmpp_core::{Element, ErrorType, StanzaError, ns};
 
 use crate::module_registry::{Identity, Module, RegistryBuilder, Scope};
+use crate::pubsub::{Pubsub, Request};
 use crate::router::Router;
 use crate::router::hooks::{Answer, AnswerIq, Iq, IqResult, Target};
 
-pub struct Disco;
+pub struct Disco {
+    pub pep: Option<Arc<Pubsub>>,
+}
 
 impl Module for Disco {
     fn name(&self) -> &'static str {
@@ -29,15 +32,29 @@ impl Module for Disco {
 
 impl AnswerIq for Disco {
     fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
-        Answer::Now(iq.is_get().and_then(|()| {
-            let node = iq.query.attribute("node");
+        let node = iq.query.attribute("node");
+        let own = iq.is_get().and_then(|()| {
             let answer = match iq.query.ns() == ns::DISCO_INFO {
                 true => info(iq, node, router),
                 false => items(iq, node, router),
             };
             // Section 3.2: the answer mirrors the node.
             answer.map(|answer| Some(answer.attr_opt("node", node)))
-        }))
+        });
+        let is_for_nodes = matches!(iq.target, Target::Own(_) | Target::Other { .. })
+            && !iq.is_set
+            && (node.is_some() || iq.query.ns() == ns::DISCO_ITEMS);
+        let Some(pep) = self.pep.as_ref().filter(|_| is_for_nodes) else { return Answer::Now(own) };
+        Answer::later(async move {
+            match (Request::answer_iq(pep, iq, router).await, own) {
+                (Ok(Some(nodes)), Ok(Some(resources))) => {
+                    Ok(Some(resources.children(nodes.elements().cloned())))
+                }
+                // A node that is closed to the asker is as none.
+                (Err(error), own) if error.type_ != ErrorType::Wait => own,
+                (answer, _) => answer,
+            }
+        })
     }
 }
 
@@ -122,7 +139,8 @@ mod tests {
         assert_eq!(juliet.ask("get", Some("juliet@example.com"), INFO).await, own);
         assert_eq!(juliet.ask("get", None, ITEMS).await, ITEMS);
         let service = "<item jid='conference.example.com' name='Rooms'/>\
-            <item jid='muclight.example.com' name='MUC Light'/><item jid='upload.example.com' name='HTTP File Upload'/>";
+            <item jid='muclight.example.com' name='MUC Light'/><item jid='pubsub.example.com' name='PubSub'/>\
+            <item jid='upload.example.com' name='HTTP File Upload'/>";
         let items = ITEMS.replace("/>", &format!(">{service}</query>"));
         assert_eq!(juliet.ask("get", Some("example.com"), ITEMS).await, items);
     }
@@ -209,7 +227,7 @@ mod tests {
             "<query xmlns='jabber:iq:privacy'/>",
             "<services xmlns='urn:xmpp:extdisco:2'/>",
             "<enable xmlns='urn:xmpp:push:0' jid='push.example' node='n'/>",
-            "<pubsub xmlns='http://jabber.org/protocol/pubsub'/>",
+            "<query xmlns='urn:example:unknown'/>",
             "<query xmlns='urn:xmpp:mam:2'/>",
             "<query xmlns='jabber:iq:register'/>",
         ];

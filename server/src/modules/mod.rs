@@ -11,6 +11,7 @@ mod csi;
 mod delay;
 mod delegation;
 mod disco;
+mod displayed;
 mod events;
 mod federated_presence;
 mod inbox;
@@ -19,10 +20,12 @@ mod legacy_session;
 mod mam;
 mod muc;
 mod offline;
+mod pep;
 mod ping;
 mod presence;
 mod private_xml;
 mod privilege;
+mod pubsub;
 mod register;
 mod roster;
 mod stanza_id;
@@ -31,18 +34,19 @@ mod subscription;
 mod time;
 mod upload;
 mod vcard;
+mod vcard4;
 mod version;
 
 use std::sync::Arc;
 
 use arc_swap::ArcSwap;
 
-use crate::capabilities::Capabilities;
 use crate::config::Config;
 use crate::directory::Directory;
 use crate::events::BestEffortEvents;
 use crate::module_registry::{Module, ModuleRegistry, RegistryBuilder};
 use crate::muc::Rooms;
+use crate::pubsub::Pubsub;
 use crate::storage::Store;
 use crate::uploads::Uploads;
 
@@ -55,6 +59,7 @@ pub struct Parts {
     pub store: Arc<dyn Store>,
     pub directory: Arc<Directory>,
     pub rooms: Arc<Rooms>,
+    pub pubsub: Arc<Pubsub>,
     pub uploads: Arc<Uploads>,
     /// Where there is an event stream: what it learns of what passes.
     pub events: Option<Arc<BestEffortEvents>>,
@@ -66,7 +71,8 @@ pub fn install(parts: &Parts) -> Result<ModuleRegistry, Vec<String>> {
     let mut host = RegistryBuilder::default();
     let on = &parts.config.modules;
     let live = || parts.live.clone();
-    let capabilities = Arc::new(Capabilities::new(on.caps.cached_hashes as usize));
+    let nodes = || parts.pubsub.clone();
+    let pep = || on.pep.enabled.then(nodes);
     let mut add = |enabled: bool, module: Arc<dyn Module>| {
         if enabled {
             host.add(module);
@@ -80,6 +86,7 @@ pub fn install(parts: &Parts) -> Result<ModuleRegistry, Vec<String>> {
     // Stamps.
     add(true, Arc::new(stanza_id::StanzaId));
     add(true, Arc::new(delay::Delay));
+    add(on.pep.enabled, Arc::new(displayed::Displayed(nodes())));
 
     // Records.
     add(on.offline.enabled, Arc::new(offline::Offline::new(live())));
@@ -95,14 +102,18 @@ pub fn install(parts: &Parts) -> Result<ModuleRegistry, Vec<String>> {
     add(true, Arc::new(privilege::Privilege { live: live() }));
     add(true, Arc::new(delegation::Delegation { live: live(), nested: Default::default() }));
     // Answers.
-    add(true, Arc::new(disco::Disco));
+    add(true, Arc::new(disco::Disco { pep: pep() }));
     add(true, Arc::new(contact::Contact { live: live() }));
-    add(true, Arc::new(caps::Caps::new(live(), capabilities)));
+    // These two know of a listener before they are told its capabilities.
+    add(true, Arc::new(pubsub::PubsubService { pubsub: nodes(), enabled: on.pubsub.enabled }));
+    add(on.pep.enabled, Arc::new(pep::Pep(nodes())));
+    add(true, Arc::new(caps::Caps::new(live(), parts.pubsub.capabilities.clone())));
     add(on.ping.enabled, Arc::new(ping::Ping));
     add(on.version.enabled, Arc::new(version::Version { live: live() }));
     add(on.time.enabled, Arc::new(time::Time));
-    add(on.vcard.enabled, Arc::new(vcard::Vcard { live: live() }));
-    add(on.private.enabled, Arc::new(private_xml::PrivateXml { live: live() }));
+    add(on.vcard.enabled, Arc::new(vcard::Vcard { live: live(), pep: pep() }));
+    add(on.pep.enabled, Arc::new(vcard4::Vcard4(nodes())));
+    add(on.private.enabled, Arc::new(private_xml::PrivateXml { live: live(), pep: pep() }));
     add(on.register.enabled, Arc::new(register::Register::new(live(), parts.directory.clone())));
     // Without a port nothing could be put into a slot.
     let uploads = on.upload.enabled && !parts.config.listen.http.is_empty();

@@ -25,7 +25,7 @@ impl Module for Muc {
             [(on.muc.enabled, MUC_LABEL, "Rooms"), (on.muc_light.enabled, MUC_LIGHT_LABEL, "MUC Light")]
         {
             if enabled {
-                host.service(label, Service { name, has_rooms: true, iq: Default::default() });
+                host.service(label, Service { name, has_rooms: true, ..Service::default() });
             }
         }
     }

@@ -1,5 +1,5 @@
 //! Private XML storage (XEP-0049): elements that a client keeps on the server, by name and namespace,
-//! for the account's own eyes.
+//! for the account's own eyes. With PEP its bookmarks are those of XEP-0402.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -10,6 +10,7 @@ use xmpp_core::{Element, StanzaError, ns};
 
 use crate::config::Config;
 use crate::module_registry::{Module, RegistryBuilder, Scope};
+use crate::pubsub::{Pubsub, Request};
 use crate::router::hooks::{Answer, AnswerIq, Iq, IqResult};
 use crate::router::{Router, stanza_error, wait};
 use crate::storage::refusal::KEY_BYTES;
@@ -20,6 +21,7 @@ const COLLECTION: &str = "private";
 
 pub struct PrivateXml {
     pub live: Arc<ArcSwap<Config>>,
+    pub pep: Option<Arc<Pubsub>>,
 }
 
 impl Module for PrivateXml {
@@ -29,6 +31,9 @@ impl Module for PrivateXml {
 
     fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
         host.feature(ns::PRIVATE, Scope::Both);
+        if self.pep.is_some() {
+            host.feature("urn:xmpp:bookmarks:1#compat", Scope::Account);
+        }
         host.answer_iq(ns::PRIVATE, Scope::Account, self);
     }
 }
@@ -39,16 +44,22 @@ impl AnswerIq for PrivateXml {
             Ok(account) => account.number,
             Err(error) => return Answer::Now(Err(error)),
         };
-        match iq.is_set {
-            true => Answer::later(self.set(owner, &iq.query, router)),
-            false => Answer::later(read(owner, &iq.query, router)),
+        match &self.pep {
+            _ if iq.is_set => Answer::later(self.set(owner, iq, router)),
+            Some(pep) if iq.query.elements().map(is_bookmark_list).eq([true]) => Answer::later(async {
+                Ok(Some(
+                    Element::new("query", ns::PRIVATE)
+                        .child(Request::of_iq(pep, iq, router)?.bookmarks().await?),
+                ))
+            }),
+            _ => Answer::later(read(owner, &iq.query, router)),
         }
     }
 }
 
 impl PrivateXml {
-    async fn set(&self, owner: AccountNumber, query: &Element, router: &Router) -> IqResult {
-        let elements = by_key(query)?;
+    async fn set(&self, owner: AccountNumber, iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
+        let mut elements = by_key(&iq.query)?;
         let (limit_bytes, limit_elements) = {
             let limits = &self.live.load().limits;
             (limits.private_bytes as usize, limits.private_elements as usize)
@@ -67,6 +78,16 @@ impl PrivateXml {
         if stored.len() + elements.iter().filter(is_new).count() > limit_elements {
             router.metrics.refused(Bound::PrivateElements);
             return Err(too_much(format!("an account has at most {limit_elements} private elements")));
+        }
+        let lists = iq.query.elements().filter(|element| is_bookmark_list(element)).cloned();
+        if let Some((pep, list)) =
+            self.pep.as_ref().zip(lists.reduce(|one, other| one.children(other.elements().cloned())))
+        {
+            elements.remove(&key_of(&list)?);
+            let mut request = Request::of_iq(pep, iq, router)?;
+            let set = request.set_bookmarks(&list).await;
+            iq.then(request.tell());
+            set?;
         }
         for (key, element) in elements {
             let limit_bytes = (limit_bytes * limit_elements) as u64;
@@ -143,6 +164,10 @@ fn key_of(element: &Element) -> Result<String, StanzaError> {
         "" | ns::PRIVATE => Err(StanzaError::not_acceptable()),
         namespace => Ok(format!("{} {namespace}", element.name())),
     }
+}
+
+fn is_bookmark_list(element: &Element) -> bool {
+    element.is("storage", ns::BOOKMARKS_LEGACY)
 }
 
 fn too_much(why: String) -> StanzaError {

@@ -1,5 +1,5 @@
-//! Business cards (XEP-0054): one per account, which everybody may read. A client's
-//! `vcard-temp:x:update` (XEP-0153) passes untouched.
+//! Business cards (XEP-0054): one per account, which everybody may read. With PEP its photo is the
+//! account's avatar (XEP-0398).
 
 use std::sync::Arc;
 
@@ -10,6 +10,7 @@ use xmpp_core::{Element, StanzaError, ns};
 use crate::accounts::AccountInfo;
 use crate::config::Config;
 use crate::module_registry::{Module, RegistryBuilder, Scope};
+use crate::pubsub::{Pubsub, Request};
 use crate::router::hooks::{Answer, AnswerIq, Iq, IqResult, Target};
 use crate::router::{Router, stanza_error, wait};
 use crate::storage::{StoreError, Write};
@@ -21,6 +22,7 @@ const KEY: &str = "vCard";
 
 pub struct Vcard {
     pub live: Arc<ArcSwap<Config>>,
+    pub pep: Option<Arc<Pubsub>>,
 }
 
 impl Module for Vcard {
@@ -30,6 +32,9 @@ impl Module for Vcard {
 
     fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
         host.feature(ns::VCARD, Scope::Both);
+        if self.pep.is_some() {
+            host.feature("urn:xmpp:pep-vcard-conversion:0", Scope::Account);
+        }
         host.answer_iq(ns::VCARD, Scope::Account, self);
     }
 }
@@ -45,11 +50,11 @@ impl AnswerIq for Vcard {
             (_, true) => Answer::Now(Err(StanzaError::forbidden())),
             // Section 3.1: one's own that is absent.
             (Target::Own(account), false) => {
-                Answer::later(read(account, router, StanzaError::item_not_found()))
+                Answer::later(self.read(account, iq, router, StanzaError::item_not_found()))
             }
             // Section 3.3: the same for no card and for no account.
             (Target::Other { account, .. }, false) => {
-                Answer::later(read(account, router, StanzaError::service_unavailable()))
+                Answer::later(self.read(account, iq, router, StanzaError::service_unavailable()))
             }
             (Target::Nobody(_) | Target::Server(_) | Target::Service(_), false) => {
                 Answer::Now(Err(StanzaError::service_unavailable()))
@@ -59,13 +64,34 @@ impl AnswerIq for Vcard {
 }
 
 impl Vcard {
-    async fn set(&self, account: &AccountInfo, iq: &Iq<'_>, router: &Router) -> IqResult {
+    async fn read(
+        &self,
+        account: &AccountInfo,
+        iq: &Iq<'_>,
+        router: &Arc<Router>,
+        absent: StanzaError,
+    ) -> IqResult {
+        match &self.pep {
+            Some(pep) => Request::of_iq(pep, iq, router)?.card().await?.ok_or(absent).map(Some),
+            None => read(account, router, absent).await,
+        }
+    }
+
+    async fn set(&self, account: &AccountInfo, iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
         let limit_bytes = u64::from(self.live.load().limits.vcard_bytes);
+        let value = Bytes::from(iq.query.to_xml());
+        // One that is too large is refused by the store.
+        if let Some(pep) = self.pep.as_ref().filter(|_| (KEY.len() + value.len()) as u64 <= limit_bytes) {
+            let mut request = Request::of_iq(pep, iq, router)?;
+            let set = request.set_card(&iq.query).await;
+            iq.then(request.tell());
+            return set.map(|()| None);
+        }
         let write = Write::SetItem {
             owner: account.number,
             collection: COLLECTION.to_owned(),
             key: KEY.to_owned(),
-            value: Bytes::from(iq.query.to_xml()),
+            value,
             limit_bytes,
         };
         match router.store.write(write).await {

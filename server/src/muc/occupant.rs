@@ -168,7 +168,7 @@ impl Occupant {
 
 /// A stanza of a room that says nothing of when it came.
 pub fn delivery(stanza: Stanza) -> Arc<Delivery> {
-    Arc::new(Delivery::of_room(stanza, 0, Addressing::FullJid))
+    Arc::new(Delivery::shared(stanza, 0, Addressing::FullJid))
 }
 
 pub fn item(affiliation: Affiliation, role: Role) -> Element {

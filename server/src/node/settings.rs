@@ -158,6 +158,7 @@ impl Node {
             while is_mine() {
                 let Some(account) = accounts.next().await.map_err(failed)? else {
                     self.rooms.remove_all_of(name, router).await.map_err(failed)?;
+                    self.pubsub.remove_all_of(name, router).await.map_err(failed)?;
                     stored::write(router, name, None).await.map_err(failed)?;
                     tracing::info!(domain = name, "a domain was removed with its accounts");
                     self.announce_domains().await;

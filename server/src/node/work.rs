@@ -97,6 +97,7 @@ impl Node {
             _ => {
                 self.forget_old_events(&config).await;
                 self.rooms.sweep(&self.router).await?;
+                self.pubsub.remove_expired(now, &self.router).await?;
                 let dropped = retention::keep(turn, &config, now).await?;
                 if dropped > 0 {
                     tracing::info!(dropped, "old messages went from archives");

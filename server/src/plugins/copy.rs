@@ -38,6 +38,65 @@ pub struct ColdRows {
     pub rows: [Rows; 2],
 }
 
+/// A table that has the same columns in both.
+pub struct PlainTable {
+    pub name: &'static str,
+    pub numbers: &'static [&'static str],
+    pub texts: &'static [&'static str],
+    pub blobs: &'static [&'static str],
+}
+
+pub const PLAIN_TABLES: [PlainTable; 4] = [
+    PlainTable {
+        name: "pubsub_node",
+        numbers: &[
+            "number",
+            "account",
+            "version",
+            "sequence",
+            "audience",
+            "items",
+            "subscribers",
+            "bytes",
+            "sends_last",
+            "expires",
+        ],
+        texts: &["service", "name", "config"],
+        blobs: &[],
+    },
+    PlainTable {
+        name: "pubsub_item",
+        numbers: &["node", "sequence", "published", "bytes"],
+        texts: &["id", "publisher"],
+        blobs: &["payload"],
+    },
+    PlainTable {
+        name: "pubsub_entity",
+        numbers: &["node", "relation"],
+        texts: &["jid", "bare", "state"],
+        blobs: &[],
+    },
+    PlainTable { name: "pubsub_usage", numbers: &["account", "nodes", "bytes"], texts: &[], blobs: &[] },
+];
+
+impl PlainTable {
+    /// Its name, and the statement of its [`Sum`]. Whole times would overflow that.
+    pub fn sum(&self) -> (&'static str, String) {
+        let numbers = self.numbers.iter().map(|column| format!("coalesce({column}, 0) % 1000003"));
+        let terms: Vec<_> = numbers
+            .chain(self.texts.iter().chain(self.blobs).map(|column| format!("octet_length({column})")))
+            .collect();
+        (
+            self.name,
+            format!(
+                "SELECT count(*), CAST(coalesce(sum({}), 0) AS BIGINT) FROM {}",
+                terms.join(" + "),
+                self.name
+            ),
+        )
+    }
+}
+
 /// What of a copy is done.
 pub struct Progress {
     pub account: u64,
@@ -89,6 +148,13 @@ pub async fn copy(
     while let Some(page) = export.cold(filed).await? {
         filed = page.number;
         import.cold(page).await?;
+    }
+    for table in &PLAIN_TABLES {
+        let mut row = 0;
+        while let Some((last, page)) = export.plain(table, row).await? {
+            row = last;
+            import.plain(page).await?;
+        }
     }
     let mut copied = compare(&mut export, &mut import).await?;
     copied.extend(export.left_out().await?);

@@ -5,6 +5,7 @@
 
 mod files;
 mod outbox;
+mod pubsub;
 mod rooms;
 mod roster;
 mod state;
@@ -355,6 +356,10 @@ impl Leases for Memory {
 }
 
 impl Store for Memory {
+    fn pubsub(&self) -> &dyn PubsubStore {
+        self
+    }
+
     fn write<'a>(&'a self, write: Write) -> StoreFut<'a, Written> {
         Box::pin(self.change(move |state| {
             let event = self.gate.as_ref().and_then(|_| AccountEvent::of(&write, now()));

@@ -14,6 +14,8 @@ pub mod kafka;
 pub mod memory;
 #[cfg(feature = "postgres")]
 pub mod postgres;
+#[cfg(any(feature = "sqlite", feature = "postgres"))]
+mod pubsub_sql;
 #[cfg(feature = "redis")]
 pub mod redis;
 #[cfg(feature = "s3")]

@@ -29,6 +29,7 @@ mod nodes;
 mod outbox;
 mod partitions;
 mod pool;
+mod pubsub;
 mod read;
 mod rooms;
 mod rows;
@@ -165,6 +166,10 @@ impl Postgres {
 }
 
 impl Store for Postgres {
+    fn pubsub(&self) -> &dyn PubsubStore {
+        self
+    }
+
     fn write<'a>(&'a self, write: Write) -> StoreFut<'a, Written> {
         Box::pin(async move {
             let removed = match &write {

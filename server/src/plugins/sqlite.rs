@@ -28,6 +28,7 @@ mod open;
 mod outbox;
 mod packed;
 mod plan_once;
+mod pubsub;
 mod read;
 mod readers;
 mod rooms;
@@ -186,6 +187,10 @@ impl Leases for Sqlite {
 }
 
 impl Store for Sqlite {
+    fn pubsub(&self) -> &dyn PubsubStore {
+        self
+    }
+
     fn write<'a>(&'a self, write: Write) -> StoreFut<'a, Written> {
         Box::pin(async move {
             let mut write = write;

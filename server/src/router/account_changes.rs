@@ -90,7 +90,13 @@ impl Router {
                 Effect::Deliver { from, to, verb, stanza } => {
                     self.deliver_subscription(from, to, *verb, stanza.as_deref()).await;
                 }
-                Effect::SendPresence { from, to } => self.show_all(from, to, true).await,
+                Effect::SendPresence { from, to } => {
+                    self.show_all(from, to, true).await;
+                    self.modules()
+                        .pubsub
+                        .iter()
+                        .for_each(|pubsub| pubsub.on_presence_granted(from, to, self));
+                }
                 Effect::SendUnavailable { from, to } => self.show_all(from, to, false).await,
                 Effect::NoRoom { .. } => self.metrics.refused(Bound::SubscriptionRequests),
             }

@@ -17,6 +17,7 @@ use xmpp_core::{BareJid, Jid, Payload, Stanza, StanzaError};
 pub use iq::{AnswerIq, Iq, IqResult, RegisterAccount, Registrant, Target};
 
 use crate::accounts::AccountInfo;
+use crate::capabilities::Info;
 use crate::config::Component;
 use crate::router::routes::{Destination, Receipt, RouteEvent};
 use crate::router::{Handled, Router};
@@ -306,6 +307,19 @@ pub trait OnRemote: Send + Sync {
     /// A session of this node is given presence from a domain that is not served.
     fn on_presence(&self, _session: &Session, _presence: &Stanza, _router: &Router) {}
 
+    /// Presence of an account's remote contact has come in on this node, and passed the *received* hooks.
+    fn on_contact_presence(
+        &self,
+        _contact: &Jid,
+        _account: &BareJid,
+        _presence: &Stanza,
+        _router: &Arc<Router>,
+    ) {
+    }
+
+    /// The capabilities are verified that a remote contact has shown an account.
+    fn on_capabilities(&self, _contact: &Jid, _account: &BareJid, _info: &Arc<Info>, _router: &Arc<Router>) {}
+
     /// A roster has changed. Called on the node that changed it.
     fn on_roster_push(&self, _owner: &BareJid, _query: &dyn Fn() -> Payload, _router: &Router) {}
 }
@@ -318,6 +332,17 @@ pub trait OnRooms: Send + Sync {
     fn on_peer_message(&self, from: NodeId, message: &[u8], router: &Arc<Router>);
     /// An account is about to be removed: the next one of its name is to inherit no affiliation.
     fn on_account_removal<'a>(&'a self, account: &'a BareJid, router: &'a Arc<Router>) -> StoreFut<'a, ()>;
+}
+
+/// The nodes of PubSub.
+pub trait OnPubsub: Send + Sync {
+    /// Called on the link's task, which never waits.
+    fn on_peer_message(&self, message: &[u8], router: &Arc<Router>);
+    /// The viewer sees the account's presence from now on.
+    fn on_presence_granted(&self, account: &BareJid, viewer: &BareJid, router: &Arc<Router>);
+    /// As [`OnRooms::on_account_removal`].
+    fn on_account_removal<'a>(&'a self, account: &'a BareJid, router: &'a Arc<Router>) -> StoreFut<'a, ()>;
+    fn on_account_removed(&self, account: &BareJid, router: &Arc<Router>);
 }
 
 /// A session's life.
@@ -337,6 +362,9 @@ pub trait OnSession: Send + Sync {
     }
     /// It has broadcast this unavailable presence, or ends.
     fn on_unavailable(&self, _session: &Session, _presence: &Stanza) {}
+
+    /// Its client's capabilities are verified. It may not be available yet.
+    fn on_capabilities(&self, _session: &Arc<Session>, _router: &Arc<Router>) {}
 
     /// It has a new connection.
     fn on_resume(&self, _session: &Arc<Session>, _router: &Arc<Router>) {}

@@ -6,16 +6,24 @@ use std::sync::Arc;
 use cluster::Presence;
 use xmpp_core::{BareJid, Jid, Stanza, Type};
 
-use super::hooks::RoutedStanza;
+use super::hooks::{RoutedStanza, Sender};
 use super::peers::{Audience, PeerMessage, SessionLocation};
 use super::{Handled, Router};
 use crate::session::Delivery;
 
 impl Router {
     pub(super) fn presence(self: &Arc<Self>, routed: RoutedStanza, to: Jid) -> Handled {
-        if routed.recipient.is_none() {
+        let Some(account) = &routed.recipient else {
             // RFC 6121 section 8.5.1, and presence to a domain of ours: silence.
             return Handled::Now;
+        };
+        if let (Sender::Remote(_), Some(from)) = (&routed.sender, &routed.stanza.from)
+            && account.contact(&from.bare()).is_some()
+        {
+            self.modules()
+                .remote
+                .iter()
+                .for_each(|(_, hook)| hook.on_contact_presence(from, &account.jid, &routed.stanza, self));
         }
         match routed.stanza.type_ {
             Type::None | Type::Unavailable | Type::Error if to.is_full() => {

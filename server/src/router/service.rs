@@ -10,6 +10,7 @@ use super::commit::Pending;
 use super::hooks::{RoutedStanza, Sender, Verdict};
 use super::message::unavailable;
 use super::peers::PeerMessage;
+use super::routes::WIRE_VERSION;
 use super::{Handled, Router, until_handled, wait};
 use crate::module_registry::Service;
 use crate::storage::MessageId;
@@ -55,7 +56,7 @@ impl Router {
     pub(super) async fn to_service(
         self: &Arc<Self>,
         service: &Service,
-        routed: RoutedStanza,
+        mut routed: RoutedStanza,
         to: Jid,
     ) -> Handled {
         match (routed.stanza.kind, self.modules().rooms.as_ref().filter(|_| service.has_rooms)) {
@@ -63,7 +64,16 @@ impl Router {
             (_, Some(rooms)) => rooms.on_stanza(routed, self).await,
             (Kind::Iq, _) if to.is_domain() => self.iq(routed, to).await,
             (Kind::Presence, _) => Handled::Now,
-            (Kind::Iq | Kind::Message, _) => self.apply_verdict(&routed, Verdict::Refuse(unavailable())),
+            (Kind::Iq | Kind::Message, _) => {
+                let verdict = match service.message.as_ref().filter(|_| to.is_domain()) {
+                    Some(hook) => hook.on_received(&mut routed, self).get().await,
+                    None => Verdict::Pass,
+                };
+                self.apply_verdict(
+                    &routed,
+                    if let Verdict::Pass = verdict { Verdict::Refuse(unavailable()) } else { verdict },
+                )
+            }
         }
     }
 
@@ -110,7 +120,16 @@ impl Router {
 
     /// False: the link does not take it now. Rooms keep what they have to say, and need no retry queue.
     pub fn send_to_rooms(&self, node: NodeId, message: Bytes) -> bool {
-        let bytes = PeerMessage::Rooms(message).encode(self.cluster.version(), self.cluster.this_node().1.0);
+        self.send_once(node, PeerMessage::Rooms(message))
+    }
+
+    /// As [`Router::send_to_rooms`]. Events that are not taken are made up for by a read.
+    pub fn send_to_pubsub(&self, node: NodeId, message: Bytes) -> bool {
+        self.cluster.version() >= WIRE_VERSION && self.send_once(node, PeerMessage::Pubsub(message))
+    }
+
+    fn send_once(&self, node: NodeId, message: PeerMessage) -> bool {
+        let bytes = message.encode(self.cluster.version(), self.cluster.this_node().1.0);
         self.cluster.send(node, EncodedMessage(bytes)).is_ok()
     }
 }

@@ -83,11 +83,12 @@ impl Delivery {
         Delivery { saved: id, copy: true, asked_for: true, ..Delivery::new(stanza, time) }
     }
 
-    pub fn of_room(stanza: Stanza, time: Millis, addressing: Addressing) -> Delivery {
+    /// One for all readers of a room, or of an event.
+    pub fn shared(stanza: Stanza, time: Millis, addressing: Addressing) -> Delivery {
         Delivery { addressing, copy: true, ..Delivery::new(stanza, time) }
     }
 
-    pub fn is_of_room(&self) -> bool {
+    pub fn is_shared(&self) -> bool {
         self.addressing != Addressing::AsItIs
     }
 

@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::sasl::ScramSecret;
 use xmpp_core::{BareJid, Jid};
 
+use super::pubsub::{ChangedNode, PubsubWrite};
 use super::subscription::{Effect, Standing, Verb};
 use super::{
     AccountNumber, ColdChange, Deleted, File, FileQuota, Lease, MessageId, Millis, OutboxPosition, RoomWrite,
@@ -171,6 +172,8 @@ pub enum Write {
     },
 
     Room(RoomWrite),
+    /// Gives `Written::Nodes`.
+    Pubsub(PubsubWrite),
 
     /// Changes the catalogue of the cold archive. A store without one refuses.
     Cold(ColdChange),
@@ -191,6 +194,7 @@ pub enum Written {
     /// And what the two sides are now, as far as they are accounts of ours; of an account that was removed nothing.
     Effects(Vec<Effect>, Vec<Standing>),
     Jids(Vec<Jid>),
+    Nodes(Vec<ChangedNode>),
     Dropped(u64),
     Deleted(Deleted),
     /// So many entries that are in files went; the last message that was looked at, if there was one.

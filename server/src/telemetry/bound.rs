@@ -74,6 +74,11 @@ words! {
         MessageBytes = "message_bytes",
         MessagesPerSecond = "messages_per_second",
         InvitationsPerMinute = "invitations_per_minute",
+        NodesPerAccount = "nodes_per_account",
+        BytesPerAccount = "bytes_per_account",
+        ItemBytes = "item_bytes",
+        Subscribers = "subscribers",
+        PublishesPerSecond = "publishes_per_second",
     }
 }
 

@@ -21,6 +21,7 @@ use super::instruments::{Counter, Gauge, Histogram, Per};
 use super::labels::{Login, Queue, SessionState, StoreFailure};
 use super::page::{self, Page};
 use super::plugins::Plugins;
+use super::pubsub::PubsubMetrics;
 use super::remote::RemoteMetrics;
 use super::rooms::RoomMetrics;
 use super::{otlp, process};
@@ -69,6 +70,7 @@ pub struct Metrics {
     pub cluster: ClusterMetrics,
     pub remote: RemoteMetrics,
     pub rooms: RoomMetrics,
+    pub pubsub: PubsubMetrics,
     pub spans_exported: Counter,
     pub spans_lost: Counter,
     /// When each certificate expires, in seconds since 1970, by its file.
@@ -106,6 +108,7 @@ impl Default for Metrics {
             cluster: ClusterMetrics::default(),
             remote: RemoteMetrics::default(),
             rooms: RoomMetrics::default(),
+            pubsub: PubsubMetrics::default(),
             spans_exported: Counter::default(),
             spans_lost: Counter::default(),
             certificate_expiry: Mutex::default(),
@@ -262,6 +265,7 @@ impl Collector for Metrics {
         self.traffic(&mut page)?;
         self.remote.write_metrics(&mut page)?;
         self.rooms.write_metrics(&mut page)?;
+        self.pubsub.write_metrics(&mut page)?;
         self.store(&mut page)?;
         self.cold_archive(&mut page)?;
         self.events.write_metrics(&mut page)?;

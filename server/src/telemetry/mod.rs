@@ -21,6 +21,7 @@ pub mod otlp;
 mod page;
 pub mod plugins;
 mod process;
+pub mod pubsub;
 pub mod remote;
 pub mod rooms;
 pub mod traces;

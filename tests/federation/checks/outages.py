@@ -24,6 +24,9 @@ async def under_load(ours, theirs, fault):
     await fault(flows)
     await flows()
     writers.cancel()
+    if isinstance(theirs, Ejabberd):
+        # It leaves a message that came during a login in its offline store, until the next initial presence.
+        there.wire.send("<presence type='unavailable'/><presence/>")
     await lab.until(lambda: not here.missing(there.received), lambda: here.account(there.received))
     is_meerkat = isinstance(theirs, Meerkat)
     with contextlib.nullcontext() if is_meerkat else contextlib.suppress(AssertionError):

@@ -16,7 +16,7 @@ from . import check
 PYTHON = "/usr/bin/python3"
 
 
-async def _last_line_of(*arguments):
+async def last_line_of(*arguments):
     done = await asyncio.to_thread(subprocess.run, [PYTHON, "-B", *map(str, arguments)], capture_output=True, text=True, timeout=150)
     assert done.returncode == 0, done.stdout[-6000:] + done.stderr[-2000:]
     return done.stdout.splitlines()[-1]
@@ -57,7 +57,7 @@ async def three_programs_in_a_room(fixture):
 async def the_library_of_gajim_in_a_room(fixture):
     """nbxmpp makes, configures, describes, moderates and destroys a room, and reads its members and its archive."""
     romeo, server = await fixture.account("romeo"), fixture.server
-    return await _last_line_of(Path(__file__).parent.parent / "nbxmpp_room.py", f"{server.address}:{server.starttls}",
+    return await last_line_of(Path(__file__).parent.parent / "nbxmpp_room.py", f"{server.address}:{server.starttls}",
                                romeo.user, DOMAIN, romeo.password, server.certificates.certificate)
 
 
@@ -68,7 +68,7 @@ async def the_room_tests_of_aioxmpp(fixture):
     provisioner = "aioxmpp.e2etest.provision.StaticPasswordProvisioner"
     settings.write_text(f"[global]\nprovisioner={provisioner}\ntimeout=10\n[{provisioner}]\nhost={server.address}\n"
                         f"port={server.starttls}\ndomain={DOMAIN}\nno_verify=true\naccounts={accounts!r}\n".replace("%", "%%"))
-    said = await _last_line_of("-m", "pytest", "-p", "aioxmpp.e2etest", "-p", "no:cacheprovider", f"--e2etest-config={settings}",
+    said = await last_line_of("-m", "pytest", "-p", "aioxmpp.e2etest", "-p", "no:cacheprovider", f"--e2etest-config={settings}",
                                "-q", "--tb=short", "--show-capture=no", "-W", "ignore", Path(os.environ["AIOXMPP_SOURCE"], "tests/muc/test_e2e.py"))
     assert "skipped" not in said, said
     return said

@@ -29,9 +29,9 @@ class Screen:
     def screen(self):
         return self._tmux("capture-pane", "-p")
 
-    async def shows(self, text, is_there=True):
+    async def shows(self, text, is_there=True, any_case=False):
         until = asyncio.get_running_loop().time() + PATIENCE
-        while (text in self.screen()) != is_there:
+        while (text in (self.screen().lower() if any_case else self.screen())) != is_there:
             if asyncio.get_running_loop().time() > until:
                 raise AssertionError(f"{type(self).__name__} does not show {text!r} but\n{self.screen()}")
             await asyncio.sleep(0.1)

@@ -1,5 +1,5 @@
 # ejabberd for the comparison: the modules of Debian's default configuration that correspond to what the other two
-# run (an archive only where `compare` fills one in, no PEP), without shapers. All else is as shipped; the database is its own (Mnesia).
+# run (an archive and PEP only where `compare` fills them in), without shapers. All else is as shipped; the database is its own (Mnesia).
 # @DIR@, @ADDRESS@, @PORT@, @DIRECT@ and @PEM@ are filled in by `compare`.
 loglevel: info
 hosts: [localhost]
@@ -31,4 +31,5 @@ modules:
   mod_time: {}
   mod_vcard: {search: false}
   mod_version: {}
+  @PEP@
 @ARCHIVE@

@@ -14,6 +14,8 @@ CHECKOUT = HERE.parents[2]
 CONFIGURATIONS = {"prosody": "prosody.cfg.lua", "ejabberd": "ejabberd.yml", "meerkat": "meerkat.toml"}
 START_SECONDS = 60
 STOP_SECONDS = 30
+# Only for the rows that need it: it costs the peers something at each presence.
+PEP = {"prosody": '"pep";', "ejabberd": "mod_pubsub: {plugins: [flat, pep]}", "meerkat": '[modules.pubsub]\npublishes_per_second = "none"'}
 
 
 # What is filled in for @ARCHIVE@.
@@ -71,13 +73,13 @@ class Server:
 
     address = "127.0.0.1"
 
-    def __init__(self, kind, folder, port, cores, binaries, save="always", archive=None, streamed=False):
+    def __init__(self, kind, folder, port, cores, binaries, save="always", archive=None, streamed=False, pep=False):
         """`archive`: where one is kept, if it is; `streamed`: events go to a Kafka. A database or broker beside the
         server gets the tool's core."""
         self.kind, self.folder, self.port, self.direct = kind, folder / kind, port, port + 1
         self.core, self.other_core = cores
         self.save, self.archive, self.binaries, self.tool = save, archive, binaries, binaries / "meerkat-load"
-        self.database, self.broker, self.streamed = None, None, streamed
+        self.database, self.broker, self.streamed, self.pep = None, None, streamed, pep
         self.paths = certificate(folder / "certificate")
         self.process = None
 
@@ -127,6 +129,7 @@ class Server:
                   "SAVE": self.save, "CERTIFICATE": self.paths["crt"], "KEY": self.paths["key"],
                   "PEM": self.paths["pem"], "ARCHIVE": ARCHIVES[self.kind][self.archive],
                   "MAM": '"mam";' if self.archive else "", "MUC_MAM": '"muc_mam"' if self.archive else "",
+                  "PEP": PEP[self.kind] if self.pep else "",
                   "EVENTS": f'\n[storage.kafka]\nbrokers = ["{self.broker.address}"]\n' if self.broker else ""}
         if self.database:
             values |= {"URL": self.database.url, "DATABASE_PORT": self.database.port,

@@ -55,6 +55,8 @@ enum Workload {
     Presence(presence::Presence),
     /// Sessions join a room, and some write to all (XEP-0045).
     Room(room::Room),
+    /// Users publish items, and all their contacts are told (XEP-0163).
+    Pep(presence::Presence),
     /// Store messages for absent accounts, then collect them.
     Offline(offline::Offline),
     /// Fill archives, then read them page by page (XEP-0313).
@@ -114,7 +116,7 @@ impl Workload {
             Workload::Chat(options) => Some(&options.output),
             Workload::ManyToOne(options) => Some(&options.output),
             Workload::Login(options) => Some(&options.output),
-            Workload::Presence(options) => Some(&options.output),
+            Workload::Presence(options) | Workload::Pep(options) => Some(&options.output),
             Workload::Room(options) => Some(&options.output),
             Workload::Offline(options) => Some(&options.output),
             Workload::Archive(options) => Some(&options.output),
@@ -130,7 +132,8 @@ impl Workload {
             Workload::Chat(options) => chat::run(options).await.map(Some),
             Workload::ManyToOne(options) => many_to_one::run(options).await.map(Some),
             Workload::Login(options) => login::run(options).await.map(Some),
-            Workload::Presence(options) => presence::run(options).await.map(Some),
+            Workload::Presence(options) => presence::run(options, presence::News::Status).await.map(Some),
+            Workload::Pep(options) => presence::run(options, presence::News::Item).await.map(Some),
             Workload::Room(options) => room::run(options).await.map(Some),
             Workload::Offline(options) => offline::run(options).await.map(Some),
             Workload::Archive(options) => archive::run(options).await.map(Some),

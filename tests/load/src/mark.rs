@@ -59,6 +59,15 @@ impl Template {
         template
     }
 
+    /// A request to publish an item whose payload is the mark.
+    pub fn publish(node: &str, run: u32, flow: u32) -> Template {
+        let request = "<iq type='set' id='publish'><pubsub xmlns='http://jabber.org/protocol/pubsub'>";
+        let head = format!("{request}<publish node='{node}'><item id='current'><mark xmlns='{node}'>");
+        let mut template = Template::new(head, run, flow, None);
+        template.bytes.extend_from_slice(b"</mark></item></publish></pubsub></iq>");
+        template
+    }
+
     pub fn write(&self, number: u64, sent_at: u64, target: &mut Vec<u8>) {
         let begin = target.len();
         target.extend_from_slice(&self.bytes);

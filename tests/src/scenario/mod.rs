@@ -9,6 +9,7 @@ mod enter;
 mod expect;
 mod parse;
 mod pattern;
+mod pubsub;
 mod rooms;
 mod run;
 mod step;

@@ -182,6 +182,7 @@ impl Run {
             Act::EnableCarbons => self.request(name, "set", "<enable xmlns='urn:xmpp:carbons:2'/>").await,
             Act::FetchRoster => self.request(name, "get", "<query xmlns='jabber:iq:roster'/>").await,
             Act::FetchBlockList => self.request(name, "get", "<blocklist xmlns='urn:xmpp:blocking'/>").await,
+            Act::WantNodes(nodes) => self.want_nodes(name, nodes).await,
             Act::EnterRoom(room) => self.enter_room(name, room).await,
             Act::ConfigureRoom(phrase) => self.configure_room(name, phrase).await,
             Act::Send { block, how } => self.send(name, block, *how).await,

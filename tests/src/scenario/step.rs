@@ -64,6 +64,7 @@ pub enum Act {
     EnterRoom(String),
     /// The room, and a `FIELD=VALUE` for each field of its form.
     ConfigureRoom(String),
+    WantNodes(String),
     Send {
         block: Block,
         how: How,
@@ -222,6 +223,7 @@ fn act(phrase: &str, block: &mut Option<Block>) -> Result<Act, String> {
         ("enables", "carbons") => Ok(Act::EnableCarbons),
         ("fetches", "the roster") => Ok(Act::FetchRoster),
         ("fetches", "the block list") => Ok(Act::FetchBlockList),
+        ("wants", nodes) => Ok(Act::WantNodes(nodes.into())),
         ("enters", room) => Ok(Act::EnterRoom(room.into())),
         ("configures", room) => Ok(Act::ConfigureRoom(room.into())),
         ("sends", how) => Ok(Act::Send { how: send_how(how)?, block: taken(block)? }),
@@ -252,6 +254,7 @@ fn singular(verb: &str) -> &str {
         ("enable", "enables"),
         ("fetch", "fetches"),
         ("enter", "enters"),
+        ("want", "wants"),
         ("send", "sends"),
         ("receive", "receives"),
         ("disregard", "disregards"),

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use meerkat_tests::postgres::PostgresServer;
+use meerkat_tests::pubsub::furnished_node;
 use server::plugins::copy::copy;
 use server::plugins::postgres::Postgres;
 use server::plugins::sqlite::{self, Sqlite};
@@ -54,7 +55,7 @@ async fn everything_is_copied_and_a_copy_that_was_cut_off_goes_on() {
         assert!(said.contains("has an unfinished copy of another store"), "{said}");
     }
     let copied = copy(&from, &to, &mut |_| {}).await.expect("copies");
-    assert_eq!(copied.len(), 14, "{copied:?}");
+    assert_eq!(copied.len(), 18, "{copied:?}");
     let again = copy(&from, &to, &mut |_| {}).await;
     let Err(StoreError::Conflict(said)) = again else { panic!("{again:?}") };
     assert!(said.contains("is not empty"), "{said}");
@@ -148,6 +149,7 @@ async fn fill(store: &Sqlite) {
 }
 
 async fn fill_account(store: &Sqlite, owner: AccountNumber, number: u64) {
+    store.write(furnished_node(&bare(&name(number)), owner, "mood")).await.expect("publishes");
     let value = Bytes::from(vec![0, 1, 2, 254, 255]);
     let (collection, key) = ("private".to_owned(), "a \"key\" ü".to_owned());
     let friend = number.saturating_sub(1);
@@ -218,6 +220,13 @@ fn file(owner: AccountNumber, number: u64) -> File {
 
 /// Everything that can be read.
 async fn compare(one: &dyn Store, other: &dyn Store) {
+    let last = one.pubsub().last_items(&[bare(&name(1))], 9).await.expect("reads");
+    assert_eq!(other.pubsub().last_items(&[bare(&name(1))], 9).await.as_ref(), Ok(&last));
+    let at = &last[0].0.at;
+    other
+        .write(furnished_node(&at.service, at.account.expect("an account"), "new"))
+        .await
+        .expect("it has a number of its own");
     let accounts = one.accounts("example.com", None, 1_000).await.expect("reads");
     assert_eq!(accounts.len() as u64, ACCOUNTS - 2);
     assert_eq!(Ok(&accounts), other.accounts("example.com", None, 1_000).await.as_ref());

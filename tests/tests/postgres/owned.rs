@@ -2,6 +2,7 @@
 //! nothing anywhere has the address, or the words.
 
 use meerkat_tests::postgres::PostgresServer;
+use meerkat_tests::pubsub::furnished_node;
 use server::plugins::postgres::Postgres;
 use server::storage::subscription::Verb;
 use server::storage::{
@@ -16,7 +17,7 @@ use xmpp_core::sasl::{ScramHash, ScramSecret};
 use crate::fixture::{bare, create, options};
 
 /// Tables with something of an account's; each has a row of hers when she goes.
-const OWNED: [&str; 13] = [
+const OWNED: [&str; 17] = [
     "account",
     "archive",
     "blocked",
@@ -25,6 +26,10 @@ const OWNED: [&str; 13] = [
     "item",
     "message",
     "message_text",
+    "pubsub_entity",
+    "pubsub_item",
+    "pubsub_node",
+    "pubsub_usage",
     "roster",
     "roster_removed",
     "secret",
@@ -106,6 +111,7 @@ async fn nothing_of_an_account_outlives_it() {
 async fn fill(store: &Postgres, juliet: AccountNumber, romeo: AccountNumber) {
     let secret =
         ScramSecret::derive(ScramHash::Sha256, "pencil", b"0123456789abcdef", 1).expect("a password");
+    store.write(furnished_node(&bare(JULIET), juliet, "mood")).await.expect("publishes");
     let nurse = bare("nurse@example.com");
     let pair = |from: &str, to: &str| Write::Subscribe {
         from: bare(from),

@@ -10,6 +10,7 @@ mod leases;
 mod messages;
 mod nodes;
 mod outbox;
+mod pubsub;
 mod rooms;
 mod rosters;
 mod subscriptions;

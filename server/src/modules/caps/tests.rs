@@ -13,7 +13,7 @@ const PRESENCE: &str = "<presence><c xmlns='http://jabber.org/protocol/caps' has
 const NODE_AND_VER: &str = "http://code.google.com/p/exodus#QgayPKawpkPSDYmwT/WM94uAlu0=";
 const KEY: &str = "sha-1 QgayPKawpkPSDYmwT/WM94uAlu0=";
 
-/// The module on its own, since what it learns shows nowhere yet.
+/// The module on its own, so that what it learns can be looked at.
 fn caps(server: &TestServer) -> Arc<Caps> {
     Arc::new(Caps::new(server.live.clone(), Arc::new(Capabilities::new(100))))
 }
@@ -22,7 +22,7 @@ async fn announce(caps: &Caps, client: &Client, server: &TestServer, xml: &str) 
     let stanza = Stanza::read(xml.as_bytes()).expect("a stanza").with_from(client.session.jid.clone());
     let announced = Announced::read(&stanza, &client.session).expect("capabilities");
     if caps.finder.capabilities.hear(&client.session, &announced.key) == Heard::New {
-        caps.finder.begin(&client.session, announced, 100, &server.router);
+        caps.finder.begin(Announcer::Session(client.session.clone()), announced, 100, &server.router);
     }
     settle().await;
 }
@@ -136,7 +136,7 @@ async fn only_so_many_are_asked_at_a_time() {
     let stanza = Stanza::read(PRESENCE.as_bytes()).expect("a stanza");
     let announced = Announced::read(&stanza, &romeo.session).expect("capabilities");
     assert_eq!(caps.finder.capabilities.hear(&romeo.session, &announced.key), Heard::New);
-    caps.finder.begin(&romeo.session, announced, 0, &server.router);
+    caps.finder.begin(Announcer::Session(romeo.session.clone()), announced, 0, &server.router);
     settle().await;
     assert_eq!(romeo.received().await.len(), 0);
     // It is asked at its next presence.

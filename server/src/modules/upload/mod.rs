@@ -33,7 +33,7 @@ impl Module for Upload {
     fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
         let answered = [ns::DISCO_INFO, ns::DISCO_ITEMS, ns::UPLOAD];
         let iq = answered.map(|ns| (ns, self.clone() as Arc<dyn AnswerIq>)).into();
-        host.service("upload", Service { name: NAME, has_rooms: false, iq });
+        host.service("upload", Service { name: NAME, iq, ..Service::default() });
     }
 }
 

@@ -125,7 +125,7 @@ impl View {
     }
 
     pub fn delivery(&self, stanza: Stanza, time: Millis) -> Delivery {
-        Delivery::of_room(stanza, time, if self.is_light { Addressing::BareJid } else { Addressing::FullJid })
+        Delivery::shared(stanza, time, if self.is_light { Addressing::BareJid } else { Addressing::FullJid })
     }
 
     /// Without an archive the replicas have the history for the room's next owner node.

@@ -14,9 +14,9 @@ use xmpp_core::BareJid;
 
 use super::{Room, Tenure, message};
 use crate::muc::link::{Inbox, RETRY, boot_of};
-use crate::muc::rate::RateLimit;
 use crate::muc::wire::{Entry, PeerMessage};
 use crate::muc::{IDLE, RoomInbox, Rooms, is_light, store_away};
+use crate::rate_limit::RateLimit;
 use crate::router::Router;
 
 const TIDY_EVERY: Duration = Duration::from_secs(30);

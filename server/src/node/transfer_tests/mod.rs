@@ -8,6 +8,7 @@ mod following;
 mod going_on;
 mod links;
 mod presence;
+mod pubsub;
 mod quorum;
 mod refused;
 mod rivals;

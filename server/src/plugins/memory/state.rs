@@ -8,6 +8,7 @@ use xmpp_core::sasl::ScramSecret;
 use xmpp_core::{BareJid, Jid};
 
 use super::outbox::Rows;
+use super::pubsub::PubsubNodes;
 use super::roster::OwnRoster;
 use crate::storage::archive::{Filter, words};
 use crate::storage::leases::OwnLeases;
@@ -26,6 +27,7 @@ pub struct State {
     pub shared_items: HashMap<String, Vec<(String, Bytes)>>,
     pub files: BTreeMap<String, File>,
     pub outbox: Rows,
+    pub pubsub: PubsubNodes,
     /// Since when it has been as if a server of an earlier release could come back.
     pub prepared: Option<Instant>,
 }
@@ -151,6 +153,7 @@ impl State {
                 Ok(Written::Deleted(self.outbox.discard(bytes, before, limit)))
             }
             Write::Room(write) => self.write_room(write),
+            Write::Pubsub(write) => self.write_pubsub(write),
             Write::Cold(_) => Err(StoreError::no_catalogue()),
             Write::Under { lease, write } => {
                 leases.check(&lease)?;
@@ -297,6 +300,7 @@ impl State {
         self.accounts.remove(jid);
         self.numbers.remove(&number);
         self.disown_files(number);
+        self.pubsub.remove_all_of(number);
         let mine: Vec<MessageId> = self.messages.keys().copied().collect();
         for id in mine {
             self.let_go(id, |owner| owner.account == number);

@@ -25,6 +25,7 @@ use super::failure::{Failure, Meaning, Named, meaning};
 use super::leases;
 use super::outbox;
 use super::pool::Pool;
+use crate::plugins::pubsub_sql;
 use crate::storage::{AccountNumber, Crowded, Operation, StoreError, StoreFut, Write, Written};
 
 /// A write is begun so often before it is given up: after a deadlock, or when its connection died.
@@ -307,6 +308,7 @@ async fn apply(connection: &mut PgConnection, named: &Named, write: Write) -> Re
             outbox::discard(connection, bytes, before, limit).await
         }
         Write::Room(write) => rooms::apply(connection, named, write).await,
+        Write::Pubsub(write) => pubsub_sql::apply(connection, write).await,
         Write::Cold(change) => cold::apply(connection, change).await,
         Write::Under { lease, .. } => Err(StoreError::lease_lost(lease.job.name()).into()),
     }

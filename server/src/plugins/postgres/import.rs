@@ -2,12 +2,14 @@
 //! that a copy that was cut off goes on where it was. No server serves the database until it is done.
 
 use sqlx::postgres::PgConnection;
-use sqlx::{Connection, Postgres, Transaction};
+use sqlx::{AssertSqlSafe, Connection, Postgres, Transaction};
 
 use super::batch::Batch;
 use super::connect::{self, Opening, Options};
 use super::schema;
-use crate::plugins::copy::{Accounts, ColdRows, Messages, Outgoing, Progress, Rows, Sum};
+use crate::plugins::copy::{
+    Accounts, ColdRows, Messages, Outgoing, PLAIN_TABLES, PlainTable, Progress, Rows, Sum,
+};
 use crate::storage::StoreError;
 
 pub struct Import {
@@ -120,11 +122,23 @@ impl Import {
         written.map_err(|error| self.options.named.error(&error))
     }
 
+    pub async fn plain(&mut self, Rows { table, json }: Rows) -> Result<(), StoreError> {
+        let sql = format!(
+            "INSERT INTO {table} SELECT * FROM json_populate_recordset(NULL::{table}, $1::json) ON CONFLICT DO NOTHING"
+        );
+        let written = sqlx::query(AssertSqlSafe(sql)).bind(json).execute(&mut self.connection).await;
+        written.map(drop).map_err(|error| self.options.named.error(&error))
+    }
+
     /// The same sums as on the other side (`sqlite/export.rs`).
     pub async fn sums(&mut self) -> Result<Vec<Sum>, StoreError> {
         let mut sums = Vec::new();
-        for (table, sql) in SUMS {
-            let sum = sqlx::query_as(sql).fetch_one(&mut self.connection).await;
+        for (table, sql) in SUMS
+            .iter()
+            .map(|(table, sql)| (*table, sql.to_string()))
+            .chain(PLAIN_TABLES.iter().map(PlainTable::sum))
+        {
+            let sum = sqlx::query_as(AssertSqlSafe(sql)).fetch_one(&mut self.connection).await;
             let (rows, sum): (i64, i64) = sum.map_err(|error| self.options.named.error(&error))?;
             sums.push(Sum { table, rows, sum });
         }
@@ -157,6 +171,7 @@ impl Import {
                      setval('message_id', greatest($2, (SELECT last_value FROM message_id))),
                      setval('shared_item_place_seq', greatest((SELECT max(place) FROM shared_item), 1)),
                      setval('outbox_place_seq', greatest((SELECT max(place) FROM outbox), 1)),
+                     setval('pubsub_node_number_seq', greatest((SELECT max(number) FROM pubsub_node), 1)),
                      setval('cold_file_number_seq', greatest((SELECT max(number) FROM cold_file), 1))",
             )
             .bind(last_account as i64)

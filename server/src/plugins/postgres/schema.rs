@@ -30,6 +30,7 @@ pub static STEPS: Steps = Steps {
         Step { adds: include_str!("migrations/0011.sql"), finish: "" },
         Step { adds: include_str!("migrations/0012.sql"), finish: "" },
         Step { adds: include_str!("migrations/0013.sql"), finish: "" },
+        Step { adds: include_str!("migrations/0014.sql"), finish: "" },
     ],
 };
 

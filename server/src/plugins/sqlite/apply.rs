@@ -20,6 +20,7 @@ use super::logouts::{self, Logout};
 use super::outbox::{self, Events};
 use super::schema;
 use super::writer::time;
+use crate::plugins::pubsub_sql;
 use crate::storage::outbox::AccountEvent;
 use crate::storage::{AccountNumber, Finish, MessageId, Millis, StoreError, Write, Written};
 use sides::Sides;
@@ -238,6 +239,7 @@ async fn apply_write(
             outbox::discard(connection, bytes, before, limit).await
         }
         Write::Room(write) => rooms::apply(connection, named, write, removed).await,
+        Write::Pubsub(write) => pubsub_sql::apply(connection, write).await,
         Write::Cold(change) => cold::apply(connection, change).await,
         Write::Under { lease, .. } => Err(StoreError::lease_lost(lease.job.name()).into()),
     }

@@ -14,13 +14,14 @@ use super::load::{self, existing};
 use super::open::{self, Lock, Options};
 use super::packed::{Owners, unpack_owners};
 use super::unindexed_tail::UnindexedTail;
-use crate::plugins::copy::{Accounts, ColdRows, Messages, Outgoing, Rows, Sum};
+use crate::plugins::copy::{Accounts, ColdRows, Messages, Outgoing, PLAIN_TABLES, PlainTable, Rows, Sum};
 use crate::storage::refusal::KEY_BYTES;
 use crate::storage::{AccountNumber, Draft, MessageId, Owner, RemoteJidHash, Role, StoreError};
 
 /// Accounts and messages in one page.
 const ACCOUNTS: i64 = 20;
 const MESSAGES: i64 = 500;
+const PLAIN_ROWS: i64 = 200;
 /// Rows of the outbox in one page: each may have a megabyte.
 const OUTBOX_ROWS: i64 = 8;
 
@@ -139,6 +140,23 @@ impl Export {
         Ok(Some(ColdRows { number: number as u64, rows }))
     }
 
+    /// The next rows behind a row id, and the last one's.
+    pub async fn plain(&mut self, table: &PlainTable, after: i64) -> Result<Option<(i64, Rows)>, StoreError> {
+        let pairs = table.numbers.iter().chain(table.texts).map(|column| format!("'{column}', {column}"));
+        let pairs: Vec<_> = pairs
+            .chain(table.blobs.iter().map(|column| format!(r"'{column}', '\x' || hex({column})")))
+            .collect();
+        let page = format!(
+            "SELECT rowid AS row_id, * FROM {} WHERE rowid > ? ORDER BY rowid LIMIT {PLAIN_ROWS}",
+            table.name
+        );
+        let sql =
+            format!("SELECT max(row_id), json_group_array(json_object({})) FROM ({page})", pairs.join(", "));
+        let read = sqlx::query_as(AssertSqlSafe(sql)).bind(after).fetch_one(&mut self.connection).await;
+        let (last, json): (Option<i64>, String) = read.map_err(|error| self.named.error(&error))?;
+        Ok(last.map(|last| (last, Rows { table: table.name, json })))
+    }
+
     /// The entries that are left of these messages.
     async fn entries(
         &mut self,
@@ -194,8 +212,12 @@ impl Export {
     /// How many rows, and a sum over what is in them, for what does not change on the way.
     pub async fn sums(&mut self) -> Result<Vec<Sum>, StoreError> {
         let mut sums = Vec::new();
-        for (table, sql) in SUMS {
-            let sum = sqlx::query_as(sql).fetch_one(&mut self.connection).await;
+        for (table, sql) in SUMS
+            .iter()
+            .map(|(table, sql)| (*table, sql.to_string()))
+            .chain(PLAIN_TABLES.iter().map(PlainTable::sum))
+        {
+            let sum = sqlx::query_as(AssertSqlSafe(sql)).fetch_one(&mut self.connection).await;
             let (rows, sum): (i64, i64) = sum.map_err(|error| self.named.error(&error))?;
             sums.push(Sum { table, rows, sum });
         }

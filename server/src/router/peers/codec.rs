@@ -113,6 +113,10 @@ impl PeerMessage {
                 put_text(&mut out, address.as_str());
                 out.push(*event as u8);
             }
+            PeerMessage::Pubsub(bytes) => {
+                out.push(b'N');
+                put_bytes(&mut out, bytes);
+            }
             PeerMessage::Rooms(bytes) => {
                 out.push(b'C');
                 put_bytes(&mut out, bytes);
@@ -171,6 +175,7 @@ impl PeerMessage {
             b'W' => PeerMessage::RouteSignal { address: reader.jid()?, signal: signal(reader.byte()?)? },
             b'E' => PeerMessage::RouteEvent { address: reader.jid()?, event: route_event(reader.byte()?)? },
             b'C' => PeerMessage::Rooms(reader.bytes()?),
+            b'N' => PeerMessage::Pubsub(reader.bytes()?),
             b'I' => PeerMessage::IqAnswer { stanza: stanza(&mut reader)? },
             b'A' => PeerMessage::Request { number: reader.number()?, request: request(&mut reader)? },
             b'T' => PeerMessage::Reply { number: reader.number()?, reply: reply(&mut reader)? },

@@ -142,6 +142,8 @@ pub enum PeerMessage {
     },
     /// Between a room and its replicas. The router does not look into it.
     Rooms(bytes::Bytes),
+    /// The same for PubSub.
+    Pubsub(bytes::Bytes),
     /// A question, which is answered by `Reply` with the same number.
     Request {
         number: u64,

@@ -121,6 +121,9 @@ impl MessageReceiver for PeerReceiver {
             PeerMessage::Rooms(bytes) => {
                 router.modules().rooms.iter().for_each(|rooms| rooms.on_peer_message(from, &bytes, &router))
             }
+            PeerMessage::Pubsub(bytes) => {
+                router.modules().pubsub.iter().for_each(|pubsub| pubsub.on_peer_message(&bytes, &router))
+            }
             PeerMessage::IqAnswer { stanza } => router.server_iqs.answer(&stanza),
             PeerMessage::Request { number, request: ask } => self.answer(&router, from, number, ask),
             PeerMessage::Reply { number, reply: told } => router.peers.requests.answer(from, number, told),

@@ -101,6 +101,14 @@ impl Router {
         told
     }
 
+    /// Returns when the other nodes have read all that this one has sent them so far, or after a second.
+    pub async fn until_peers_have_read(&self) {
+        let others: Vec<NodeId> =
+            self.cluster.nodes().iter().copied().filter(|node| *node != self.node).collect();
+        self.request_from_all(&others, &PeerRequest::InvalidateAccounts { accounts: Vec::new() }, HEARD)
+            .await;
+    }
+
     /// Asks several at once.
     pub(in crate::router) async fn request_from_all(
         &self,

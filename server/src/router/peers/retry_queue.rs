@@ -105,6 +105,7 @@ impl Retry<'_> {
             | PeerMessage::Forwarded { .. }
             | PeerMessage::ForwardingDone { .. }
             | PeerMessage::Rooms(_)
+            | PeerMessage::Pubsub(_)
             | PeerMessage::Reply { .. } => Retry::Refuse,
         }
     }

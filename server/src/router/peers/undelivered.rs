@@ -30,7 +30,7 @@ impl Router {
                 self.signal_route(&address, Signal::Recheck)
             }
             PeerMessage::Routed { delivery, .. }
-                if delivery.is_of_room() || matches!(delivery.stanza.type_, Type::Result | Type::Error) =>
+                if delivery.is_shared() || matches!(delivery.stanza.type_, Type::Result | Type::Error) =>
             {
                 let _ = self.send_remote(&delivery);
             }

@@ -118,7 +118,7 @@ impl Router {
     ) {
         let unsaved = unconfirmed.into_iter().filter(|delivery| delivery.saved.is_none() && !delivery.copy);
         let (again, lost): (Vec<_>, Vec<_>) = unsaved.partition(|delivery| {
-            delivery.is_of_room()
+            delivery.is_shared()
                 || delivery.stanza.kind == Kind::Presence
                 || matches!(delivery.stanza.type_, Type::Result | Type::Error)
         });

@@ -96,7 +96,7 @@ impl Route {
             }
         }
         match (delivery.saved, &state.refusal) {
-            (None, Some(refusal)) if !delivery.is_of_room() => {
+            (None, Some(refusal)) if !delivery.is_shared() => {
                 state.signals |= if delivery.copy { Signal::Resync as u8 } else { 0 };
                 return Err(Refused::Away(refusal.clone()));
             }
@@ -137,7 +137,7 @@ impl Route {
         let mut state = self.state.lock();
         state.refusal = Some(refusal);
         state.queue.remove_live(|delivery| {
-            delivery.saved.is_none() && !(delivery.is_of_room() && delivery.time > since)
+            delivery.saved.is_none() && !(delivery.is_shared() && delivery.time > since)
         })
     }
 

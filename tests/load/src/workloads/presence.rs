@@ -1,4 +1,4 @@
-//! `presence`: users change their status, and all their contacts are told.
+//! `presence` and `pep`: users change their status or publish an item, and all their contacts are told.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -9,13 +9,14 @@ use serde_json::json;
 
 use super::conversation::Conversation;
 use super::roster::{self, Size};
-use super::{dialer, log_in_accounts, process};
+use super::{dialer, each, log_in_accounts, process};
 use crate::error::Result;
 use crate::flow::{Flow, Listener, Pace, Talker};
 use crate::mark::Template;
 use crate::measure::meter::Meter;
 use crate::measure::report::Report;
 use crate::options::{Acknowledgement, Output, Period, Target};
+use crate::xmpp::pep;
 use crate::xmpp::session::Session;
 
 /// After the logins everybody's presence is on its way to everybody.
@@ -38,7 +39,20 @@ pub struct Presence {
     pub window: u64,
 }
 
-pub async fn run(options: &Presence) -> Result<Report> {
+/// The thing that users change.
+#[derive(Clone, Copy, PartialEq)]
+pub enum News {
+    Status,
+    Item,
+}
+
+impl News {
+    fn workload(self) -> &'static str {
+        if self == News::Item { "pep" } else { "presence" }
+    }
+}
+
+pub async fn run(options: &Presence, news: News) -> Result<Report> {
     let process = process(&options.output)?;
     let size = options.size;
     let count = size.users + size.contacts;
@@ -52,8 +66,9 @@ pub async fn run(options: &Presence) -> Result<Report> {
     let every = options.acknowledgement.every();
     let sessions = log_in_accounts(&dialer, &options.target, first, count, every).await?;
     tokio::time::sleep(CALM).await;
+    let sessions = if news == News::Item { ask_for_events(sessions).await? } else { sessions };
 
-    let conversation = conversation(sessions, size, options.window);
+    let conversation = conversation(sessions, size, options.window, news);
     let (phase, faults) = conversation.run(&options.period, process).await?;
     let settings = BTreeMap::from([
         ("users", json!(size.users)),
@@ -63,10 +78,20 @@ pub async fn run(options: &Presence) -> Result<Report> {
         ("sm", json!(options.acknowledgement.sm)),
     ]);
     let findings = BTreeMap::from([("subscriptions made", json!(made))]);
-    Ok(Report { workload: "presence", settings, phases: vec![phase], faults, findings })
+    Ok(Report { workload: news.workload(), settings, phases: vec![phase], faults, findings })
 }
 
-fn conversation(sessions: Vec<Session>, size: Size, window: u64) -> Conversation {
+/// No session knows whether it will be asked for its capabilities: a server asks one, or all.
+async fn ask_for_events(sessions: Vec<Session>) -> Result<Vec<Session>> {
+    each(sessions, |mut session| async move {
+        session.outbox().stanza().extend_from_slice(pep::presence().as_bytes());
+        tokio::time::timeout(CALM, session.until(|_, _| false)).await.unwrap_or(Ok(()))?;
+        Ok(session)
+    })
+    .await
+}
+
+fn conversation(sessions: Vec<Session>, size: Size, window: u64, news: News) -> Conversation {
     let meter = Arc::new(Meter::new());
     let fan = size.contacts.max(1) as u64;
     let flows: Vec<Arc<Flow>> = (0..size.users).map(|_| Arc::new(Flow::default())).collect();
@@ -76,7 +101,10 @@ fn conversation(sessions: Vec<Session>, size: Size, window: u64) -> Conversation
         match flows.get(number) {
             Some(flow) => talkers.push(Talker {
                 session,
-                template: Template::presence(meter.run, u32::try_from(number).unwrap_or(u32::MAX)),
+                template: match news {
+                    News::Status => Template::presence(meter.run, number as u32),
+                    News::Item => Template::publish(pep::NODE, meter.run, number as u32),
+                },
                 flow: flow.clone(),
                 meter: meter.clone(),
                 pace: Pace::Window { messages: window.max(1), fan },
@@ -84,5 +112,14 @@ fn conversation(sessions: Vec<Session>, size: Size, window: u64) -> Conversation
             None => listeners.push(Listener::new(session, meter.clone(), 0, flows.clone())),
         }
     }
-    Conversation { meter, talkers, listeners, flows, fan, unit: "delivery", name: "presence", beat: None }
+    Conversation {
+        meter,
+        talkers,
+        listeners,
+        flows,
+        fan,
+        unit: "delivery",
+        name: news.workload(),
+        beat: None,
+    }
 }

@@ -5,6 +5,7 @@
 pub mod dialer;
 pub mod inbox;
 pub mod login;
+pub mod pep;
 pub mod register;
 pub mod scan;
 pub mod scram;

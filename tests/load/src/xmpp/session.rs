@@ -222,7 +222,7 @@ fn answer(kind: Kind, stanza: &[u8], management: &mut Option<Management>, outbox
     Ok(())
 }
 
-/// RFC 6120, section 8.2.3: every get and set is answered, here with a result that claims nothing.
+/// RFC 6120, section 8.2.3: every get and set is answered, mostly with a result that claims nothing.
 fn answer_query(stanza: &[u8], outbox: &mut Outbox) {
     let tag = scan::start_tag(stanza);
     if !matches!(scan::attribute(tag, "type"), Some(b"get" | b"set")) {
@@ -230,6 +230,7 @@ fn answer_query(stanza: &[u8], outbox: &mut Outbox) {
     }
     let id = scan::attribute_text(tag, "id").unwrap_or_default();
     let to = scan::attribute_text(tag, "from").map(|from| format!(" to='{}'", scan::escape(&from)));
-    let answer = format!("<iq type='result' id='{}'{}/>", scan::escape(&id), to.unwrap_or_default());
+    let end = super::pep::info(stanza).map_or("/>".into(), |info| format!(">{info}</iq>"));
+    let answer = format!("<iq type='result' id='{}'{}{end}", scan::escape(&id), to.unwrap_or_default());
     outbox.stanza().extend_from_slice(answer.as_bytes());
 }

@@ -199,6 +199,10 @@ async fn receive_on(mut client: Client, world: &World, book: &Book, session: &mu
                 session.handled += 1;
                 if stanza.kind == Kind::Message {
                     note(book, &stanza, session);
+                } else if stanza.kind == Kind::Presence && stanza.is_error() {
+                    // A node that was cut off right behind the bind says `wait`.
+                    sleep(Duration::from_millis(100)).await;
+                    client.send("<presence/>").await;
                 }
             }
             Some(Frame::Element(element)) if element.is("r", ns::SM) => {

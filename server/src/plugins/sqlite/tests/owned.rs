@@ -5,10 +5,16 @@ use xmpp_core::{BareJid, Jid};
 
 use super::*;
 use crate::storage::archive::{End, Filter};
+use crate::storage::pubsub::*;
 
 /// Every table with something that belongs to an account, and the column that says whose it is. **A new
 /// table is to be entered here or below**, and what fills it in `furnish`.
-const OWNED: [(&str, &str); 11] = [
+const OWNED: [(&str, &str); 15] = [
+    ("pubsub_node", "account"),
+    ("pubsub_usage", "account"),
+    // Each account has one node, which hence has its number.
+    ("pubsub_item", "node"),
+    ("pubsub_entity", "node"),
     ("account", "number"),
     ("secret", "owner"),
     ("roster", "owner"),
@@ -76,6 +82,20 @@ async fn furnish(store: &Sqlite, jid: &str, contact: &str) -> AccountNumber {
     for collection in ["private", "vcard", "archive"] {
         done(store, item(collection)).await;
     }
+    let node = NodeChange {
+        entities: vec![Entity {
+            relation: Relation::Subscription,
+            jid: bare(jid).jid(),
+            state: Some("subscribed".into()),
+        }],
+        publish: vec![PubsubItem::new("current".into(), jid, value.clone(), 1)],
+        ..NodeChange::of(NodeRef::new(&bare(jid), "mood", Some(owner)), 1)
+    };
+    done(
+        store,
+        Write::Pubsub(PubsubWrite { changes: vec![node], quota: PubsubUsage { nodes: 9, bytes: 999 } }),
+    )
+    .await;
     let file = File {
         name: format!("blob of {}", owner.0),
         owner: Some(owner),

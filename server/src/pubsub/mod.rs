@@ -1,0 +1,68 @@
+//! PubSub (XEP-0060) on every account (PEP, XEP-0163) and at `pubsub.DOMAIN`. A *node* is a PubSub node in this folder, and
+//! a machine of the cluster is a *server*. docs/design/pubsub.md follows one publish.
+//!
+//! `request` decides and commits, `events` tells, `views` shows nodes to clients that know older protocols.
+
+mod access;
+mod cache;
+mod config;
+mod events;
+pub mod node;
+mod request;
+mod upkeep;
+mod views;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use arc_swap::ArcSwap;
+use parking_lot::Mutex;
+use xmpp_core::{Condition, Element, StanzaError, ns};
+
+use crate::capabilities::Capabilities;
+use crate::config::Config;
+use crate::rate_limit::RateLimit;
+use crate::router::Router;
+pub use request::{FEATURES, Request};
+
+/// Publishes are counted over so long: a client publishes its bookmarks all at once.
+const RATE_WINDOW: Duration = Duration::from_secs(25);
+
+pub struct Pubsub {
+    config: Arc<ArcSwap<Config>>,
+    pub capabilities: Arc<Capabilities>,
+    cache: cache::Cache,
+    order: events::Order,
+    listeners: events::Listeners,
+    gaps: events::Gaps,
+    publishes: Mutex<RateLimit>,
+}
+
+impl Pubsub {
+    pub fn start(router: &Arc<Router>, config: Arc<ArcSwap<Config>>) -> Arc<Pubsub> {
+        let capabilities = Arc::new(Capabilities::new(config.load().modules.caps.cached_hashes as usize));
+        let (cache, order, listeners, gaps) = Default::default();
+        let publishes = Mutex::new(RateLimit::per(RATE_WINDOW));
+        let pubsub = Arc::new(Pubsub { config, capabilities, cache, order, listeners, gaps, publishes });
+        tokio::spawn(events::close_gaps(Arc::downgrade(&pubsub), Arc::downgrade(router)));
+        pubsub
+    }
+
+    fn limits(&self) -> crate::config::Pubsub {
+        self.config.load().modules.pubsub.clone()
+    }
+}
+
+/// An error with one of the XEP's own conditions.
+fn error(condition: Condition, specific: &str) -> StanzaError {
+    StanzaError::new(condition).with_extra(Element::new(specific, ns::PUBSUB_ERRORS))
+}
+
+fn unsupported(feature: &str) -> StanzaError {
+    StanzaError::feature_not_implemented()
+        .with_extra(Element::new("unsupported", ns::PUBSUB_ERRORS).attr("feature", feature))
+}
+
+fn random_id() -> String {
+    hex::encode(rand::random::<[u8; 16]>())
+}

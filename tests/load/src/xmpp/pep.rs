@@ -1,0 +1,17 @@
+//! The capabilities by which a session asks for the events of one node (XEP-0115, XEP-0163).
+
+pub const NODE: &str = "urn:example:load";
+const VER: &str = "zi34GHTZKH+PSVZqmb6pBrD6APQ=";
+const INFO: &str = "<identity category='client' type='bot'/><feature var='urn:example:load+notify'/>";
+
+pub fn presence() -> String {
+    format!(
+        "<presence><c xmlns='http://jabber.org/protocol/caps' hash='sha-1' node='load' ver='{VER}'/></presence>"
+    )
+}
+
+/// The answer to a query that asks for them.
+pub fn info(query: &[u8]) -> Option<String> {
+    memchr::memmem::find(query, VER.as_bytes())?;
+    Some(format!("<query xmlns='http://jabber.org/protocol/disco#info' node='load#{VER}'>{INFO}</query>"))
+}

@@ -1,0 +1,174 @@
+//! PubSub: every store does as the one in memory, and gives no sequence twice.
+
+use futures_util::future::join_all;
+use meerkat_tests::pubsub::{QUOTA, furnished_node};
+use rand::prelude::*;
+use server::storage::pubsub::*;
+use server::storage::{RosterItem, StoreError, Subscription, Write, Written};
+
+use crate::fixture::{Fixture, bare};
+
+crate::on_every_store![
+    random_changes_end_as_in_memory,
+    publishers_at_once_share_no_sequence,
+    rosters_and_block_lists_hide_accounts
+];
+
+const JULIET: &str = "juliet@example.com";
+const ROMEO: &str = "romeo@example.com";
+
+async fn node(fixture: &Fixture, name: &str) -> Option<StoredNode> {
+    fixture
+        .store
+        .pubsub()
+        .find_nodes(NodeFilter::Named(&bare(JULIET), name), None, 1)
+        .await
+        .expect("reads")
+        .pop()
+}
+
+fn random_change(at: NodeRef, time: u64, chance: &mut StdRng) -> NodeChange {
+    let mut change = NodeChange::of(at, chance.random_range(2..5));
+    let mut ids = ["a", "b", "17", "é\"", "e"].map(String::from);
+    ids.shuffle(chance);
+    change.config = (change.at.number == 0 || chance.random_bool(0.1)).then(|| StoredConfig {
+        json: time.to_string(),
+        sends_last: chance.random(),
+        expires: chance.random(),
+    });
+    match chance.random_range(0..12) {
+        0 if change.at.number > 0 => {
+            change.removal = [Removal::Items, Removal::Contents, Removal::Node][chance.random_range(0..3)]
+        }
+        1 if change.at.number > 0 => change.at.version -= 1,
+        2 => change.expected_sequence = Some(0),
+        3..6 => {
+            let relation = if chance.random() { Relation::Affiliation } else { Relation::Subscription };
+            change.entities.push(Entity {
+                relation,
+                jid: bare(ROMEO).jid(),
+                state: chance.random_bool(0.7).then(|| time.to_string()),
+            })
+        }
+        _ => {
+            let payload = vec![b'x'; chance.random_range(0..80)];
+            change.publish = ids[..chance.random_range(0..3)]
+                .iter()
+                .map(|id| PubsubItem::new(id.clone(), ROMEO, payload.clone().into(), time))
+                .collect();
+            change.retract = ids[chance.random_range(3..6)..].to_vec();
+        }
+    }
+    change
+}
+
+/// Without the numbers of nodes, of which a store may skip some.
+async fn history(fixture: Fixture) -> Vec<String> {
+    let (juliet, romeo, account) = ([bare(JULIET)], bare(ROMEO), fixture.create(JULIET).await);
+    let (store, mut chance, mut lines) = (fixture.store.pubsub(), StdRng::seed_from_u64(1), Vec::new());
+    for time in 5..120 {
+        let (mut changes, first) = (Vec::new(), chance.random_range(0..4));
+        for name in (first..first + chance.random_range(1..3)).map(|number| format!("node{}", number % 4)) {
+            let at = node(&fixture, &name)
+                .await
+                .map_or(NodeRef::new(&juliet[0], &name, Some(account)), |node| node.at);
+            changes.push(random_change(at, time, &mut chance));
+        }
+        // The memory store does not count a removal for a node that is made beside it.
+        changes.truncate(if changes.iter().any(|change| change.removal == Removal::Node) { 1 } else { 2 });
+        match fixture.write(Write::Pubsub(PubsubWrite { changes, quota: QUOTA })).await {
+            Ok(Written::Nodes(nodes)) => {
+                lines.extend(nodes.iter().map(|node| format!("{:?} {:?}", node.counters, node.evicted)))
+            }
+            refused => lines.push(format!("{refused:?}")),
+        }
+        let filters = [
+            NodeFilter::OfService(&juliet[0]),
+            NodeFilter::OfAccount(account),
+            NodeFilter::RelatedTo(&romeo),
+            NodeFilter::Expiring,
+            NodeFilter::PublishedSince(time - 3),
+            NodeFilter::PublishedFor(time - 3, &juliet, &romeo),
+        ];
+        let mut after = None;
+        while let Some(StoredNode { at, counters, config, affiliations }) =
+            store.find_nodes(filters[time as usize % 6], after.as_ref(), 1).await.expect("reads").pop()
+        {
+            let ids = ["17", "a"].map(String::from);
+            let filter = ItemFilter {
+                ids: chance.random_bool(0.3).then_some(&ids),
+                newest: chance.random(),
+                with_payloads: chance.random(),
+                limit: 2,
+                ..ItemFilter::all(at.number)
+            };
+            let read = (
+                store.find_items(filter).await,
+                store.count_items(at.number, time / 2, counters.sequence).await,
+                store.subscriptions(at.number, chance.random_bool(0.5).then_some(&romeo)).await,
+            );
+            lines.push(format!("{} {} {counters:?} {config} {affiliations:?} {read:?}", at.name, at.version));
+            after = Some(at);
+        }
+        let last = store
+            .last_items(&juliet, 9)
+            .await
+            .expect("reads")
+            .into_iter()
+            .map(|(node, item)| (node.at.name, item));
+        lines.push(format!("{:?}", std::collections::BTreeMap::from_iter(last)));
+    }
+    lines
+}
+
+async fn random_changes_end_as_in_memory(fixture: Fixture) {
+    let (expected, found) = (history(Fixture::memory()).await, history(fixture).await);
+    expected.iter().zip(&found).for_each(|(expected, found)| assert_eq!(found, expected));
+    for refusal in ["Conflict", "3 nodes", "1000 bytes"] {
+        assert!(found.iter().any(|line| line.contains(refusal)), "{refusal}");
+    }
+}
+
+async fn publishers_at_once_share_no_sequence(fixture: Fixture) {
+    let create = furnished_node(&bare(JULIET), fixture.create(JULIET).await, "feed");
+    fixture.done(create.clone()).await;
+    let at = node(&fixture, "feed").await.expect("it was made").at;
+    let write = |change| fixture.write(Write::Pubsub(PubsubWrite { changes: vec![change], quota: QUOTA }));
+    let publish = |id: u32| {
+        write(NodeChange {
+            publish: vec![PubsubItem::new(id.to_string(), ROMEO, "".into(), 1)],
+            ..NodeChange::of(at.clone(), 3)
+        })
+    };
+    assert!(join_all((0..20).map(publish)).await.iter().all(Result::is_ok));
+    let items = fixture.store.pubsub().find_items(ItemFilter::all(at.number)).await.expect("reads");
+    assert_eq!(items.iter().map(|item| item.sequence).collect::<Vec<_>>(), [38, 40, 42]);
+
+    // ejabberd#1320, #1563: no item turns up in a later node.
+    write(NodeChange { removal: Removal::Node, ..NodeChange::of(at.clone(), 3) }).await.expect("deletes");
+    fixture.done(create).await;
+    assert!(matches!(publish(0).await, Err(StoreError::Conflict(_))));
+    assert!(node(&fixture.restarted().await, "feed").await.expect("it was made").at.number > at.number);
+}
+
+async fn rosters_and_block_lists_hide_accounts(fixture: Fixture) {
+    let accounts =
+        ["shows", "only.sees", "blocks", "nobody"].map(|name| bare(&format!("{name}@example.com")));
+    for (jid, subscription) in accounts.iter().zip([Subscription::From, Subscription::To, Subscription::Both])
+    {
+        let (owner, blocked) = (
+            fixture.create(jid.as_str()).await,
+            if subscription == Subscription::Both { ROMEO } else { JULIET },
+        );
+        fixture
+            .done(Write::PutRosterItem {
+                owner,
+                item: RosterItem { subscription, ..RosterItem::new(bare(ROMEO)) },
+                limit: 9,
+            })
+            .await;
+        fixture.done(Write::Block { owner, jids: vec![bare(blocked).jid()], limit: 9 }).await;
+    }
+    let viewer = bare(ROMEO).with_resource("orchard").expect("an address");
+    assert_eq!(fixture.store.pubsub().hidden_from(&accounts, &viewer).await.expect("reads"), accounts[1..]);
+}
