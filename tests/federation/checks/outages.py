@@ -20,14 +20,18 @@ async def under_load(ours, theirs, fault):
         before = [len(party.received) for party in (here, there)]
         await lab.until(lambda: len(here.received) > before[0] + 50 and len(there.received) > before[1] + 50, "a flow", 150)
 
+    async def has_all():
+        missing = here.missing(there.received)
+        if missing and isinstance(theirs, Ejabberd):
+            # It leaves a message that comes during an initial presence in its offline store, until the next one.
+            there.wire.send("<presence type='unavailable'/><presence/>")
+        return not missing
+
     await flows()
     await fault(flows)
     await flows()
     writers.cancel()
-    if isinstance(theirs, Ejabberd):
-        # It leaves a message that came during a login in its offline store, until the next initial presence.
-        there.wire.send("<presence type='unavailable'/><presence/>")
-    await lab.until(lambda: not here.missing(there.received), lambda: here.account(there.received))
+    await lab.until(has_all, lambda: f"to {type(theirs).__name__} {here.account(there.received)}")
     is_meerkat = isinstance(theirs, Meerkat)
     with contextlib.nullcontext() if is_meerkat else contextlib.suppress(AssertionError):
         await lab.until(lambda: not there.missing(here.received), lambda: there.account(here.received), 40 if is_meerkat else 3)
