@@ -12,6 +12,7 @@ use xmpp_core::s2s::Pair;
 use xmpp_core::{Condition, Frame, Jid, Malformed, StreamCondition, StreamError, component, ns};
 
 use crate::config::{Component, Config, Several};
+use crate::random::random_id;
 use crate::router::routes::destination::{component_account, instance_address};
 use crate::router::routes::{Route, RouteEvent, Signal, WIRE_VERSION, component_away};
 use crate::router::{Router, forwarded};
@@ -21,9 +22,7 @@ use crate::streams::exchange::{Control, Exchange};
 use crate::streams::listener::Arrival;
 use crate::streams::sender::{Attachment, Detached};
 use crate::streams::socket::Socket;
-use crate::streams::xml_stream::{
-    NEGOTIATION, SENDING_TIMEOUT, StreamEnd, XmlStream, stream_id, watch_connection,
-};
+use crate::streams::xml_stream::{NEGOTIATION, SENDING_TIMEOUT, StreamEnd, XmlStream, watch_connection};
 use crate::telemetry::remote::StreamKind;
 
 /// A connection looks so often at the others of its name, and at the configuration.
@@ -48,7 +47,7 @@ impl Components {
             return;
         };
         watch_connection(&stream, SENDING_TIMEOUT);
-        let (mut xml, id) = (XmlStream::new(Socket::Plain(stream), ns::COMPONENT), stream_id());
+        let (mut xml, id) = (XmlStream::new(Socket::Plain(stream), ns::COMPONENT), random_id());
         let shaken = timeout(NEGOTIATION, self.shake_hands(&mut xml, &id, address.ip())).await;
         let claimed = match shaken.unwrap_or_else(|_| Err(StreamEnd::unauthenticated())) {
             Ok(component) => self.claim(&component).await.map(|route| (component, route)),

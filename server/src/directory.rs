@@ -148,16 +148,13 @@ impl Directory {
     /// As `remove`; calls `then` when it is done, before the sessions end.
     pub async fn remove_and(&self, jid: &BareJid, then: impl FnOnce()) -> Done {
         let router = self.router()?;
-        if let Some(rooms) = &router.modules().rooms {
-            rooms.on_account_removal(jid, &router).await.map_err(DirectoryError::Store)?;
-        }
-        if let Some(pubsub) = &router.modules().pubsub {
-            pubsub.on_account_removal(jid, &router).await.map_err(DirectoryError::Store)?;
+        for hook in &router.modules().account_removal {
+            hook.on_account_removal(jid, &router).await.map_err(DirectoryError::Store)?;
         }
         let write = Write::RemoveAccount { jid: jid.clone() };
         // While its sessions stand: contacts see each of them go.
         let removed = router.change_rosters(std::slice::from_ref(jid), write).await;
-        router.modules().pubsub.iter().for_each(|pubsub| pubsub.on_account_removed(jid, &router));
+        router.modules().account_removal.iter().for_each(|hook| hook.on_account_removed(jid, &router));
         removed.map_err(|error| missing(jid, error))?;
         tracing::info!(%jid, "an account was removed");
         self.removals.notify_one();

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
+use crate::random::random_bytes;
 use crate::storage::{Job, Lease, Store, StoreError};
 
 /// How long a server that went without a word keeps its turn.
@@ -65,6 +66,6 @@ impl JobLease {
 pub fn holder() -> Arc<str> {
     let host = std::fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default();
     let mut chance = [0; 4];
-    crate::c2s::random_bytes(&mut chance);
+    random_bytes(&mut chance);
     format!("{} process {} {}", host.trim(), std::process::id(), hex::encode(chance)).into()
 }

@@ -30,6 +30,7 @@ pub mod passwords;
 pub mod plugins;
 pub mod process;
 pub mod pubsub;
+pub mod random;
 mod rate_limit;
 pub mod retention;
 pub mod router;

@@ -6,8 +6,8 @@ use std::sync::Arc;
 use xmpp_core::{Element, ns};
 
 use crate::router::hooks::{
-    AnswerIq, OnDelivered, OnOffline, OnPubsub, OnReceived, OnRemote, OnRooms, OnSent, OnSession,
-    RegisterAccount,
+    AnswerIq, OnAccountRemoval, OnDelivered, OnOffline, OnPubsub, OnReceived, OnRemote, OnRooms, OnSent,
+    OnSession, RegisterAccount,
 };
 
 /// The askers whom a handler answers, and about whom.
@@ -37,6 +37,7 @@ pub struct ModuleRegistry {
     pub offline: Vec<(&'static str, Arc<dyn OnOffline>)>,
     pub session: Vec<(&'static str, Arc<dyn OnSession>)>,
     pub remote: Vec<(&'static str, Arc<dyn OnRemote>)>,
+    pub account_removal: Vec<Arc<dyn OnAccountRemoval>>,
     pub rooms: Option<Arc<dyn OnRooms>>,
     pub pubsub: Option<Box<dyn OnPubsub>>,
     /// By namespace of the query.
@@ -123,6 +124,10 @@ impl RegistryBuilder {
 
     pub fn on_remote(&mut self, hook: Arc<dyn OnRemote>) {
         self.registry.remote.push((self.module, hook));
+    }
+
+    pub fn on_account_removal(&mut self, hook: Arc<dyn OnAccountRemoval>) {
+        self.registry.account_removal.push(hook);
     }
 
     pub fn on_rooms(&mut self, hook: Arc<dyn OnRooms>) {

@@ -12,6 +12,7 @@ use super::{Admin, Answer, done, listed, refusals};
 use crate::config::MUC_LABEL;
 use crate::muc::affiliation::{Affiliation, Role};
 use crate::muc::record::Records;
+use crate::random::random_id;
 
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
@@ -202,8 +203,7 @@ impl MucCommand {
                     .await
             }
             MucCommand::SendMessageToRoom { room, from, body } => {
-                let message =
-                    Stanza::message(Type::Groupchat).with_id(&hex::encode(rand::random::<[u8; 12]>()));
+                let message = Stanza::message(Type::Groupchat).with_id(&random_id());
                 room.find(admin)?
                     .send(from, message.with_child(&Element::new("body", ns::CLIENT).text(&body)), "sent")
                     .await

@@ -10,6 +10,7 @@ use xmpp_core::{Condition, ErrorType, Jid, StanzaError};
 
 use crate::accounts::AccountInfo;
 use crate::config::{Config, Conflict};
+use crate::random::random_id;
 use crate::router::{Router, wait};
 use crate::session::{ClientConnection, End, MailboxBounds, Session};
 use crate::telemetry::bound::Bound as Limit;
@@ -135,7 +136,7 @@ fn address(
     match policy {
         Conflict::Refuse if taken && !by_server => Err(StanzaError::new(Condition::Conflict)),
         Conflict::Rename if taken => {
-            wanted.with_resource(&random_resource()).map_err(|_| StanzaError::new(Condition::BadRequest))
+            wanted.with_resource(&random_id()).map_err(|_| StanzaError::new(Condition::BadRequest))
         }
         _ => Ok(wanted),
     }
@@ -169,8 +170,4 @@ fn refused(error: ClusterError) -> StanzaError {
     match error {
         ClusterError::NoQuorum | ClusterError::Stopped | ClusterError::Unknown => wait(),
     }
-}
-
-fn random_resource() -> String {
-    hex::encode(rand::random::<[u8; 8]>())
 }

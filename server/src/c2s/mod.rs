@@ -125,11 +125,6 @@ impl C2s {
     }
 }
 
-/// The system's source of chance, as xmpp-core takes it.
-pub fn random_bytes(bytes: &mut [u8]) {
-    rand::Rng::fill(&mut rand::rng(), bytes);
-}
-
 #[cfg(test)]
 mod tests {
     use super::reader::Reader;

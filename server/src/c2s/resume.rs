@@ -13,6 +13,7 @@ use xmpp_core::{BareJid, Condition, StreamCondition, StreamError};
 
 use super::settings::Settings;
 use super::{C2s, transfer_in};
+use crate::random::random_bytes;
 use crate::router::Router;
 use crate::session::control::Attach;
 use crate::session::{ClientConnection, Session};
@@ -54,7 +55,7 @@ impl TimedOut {
 pub fn enabled(router: &Router, session: &Session, seconds: Option<u32>) -> Vec<u8> {
     let id = seconds.map(|_| {
         let boot = router.cluster.this_node().1;
-        let new = || SmId::new(session.id.node.0, boot.0, session.id.number, &mut super::random_bytes);
+        let new = || SmId::new(session.id.node.0, boot.0, session.id.number, &mut random_bytes);
         session.sm_id.get_or_init(|| Box::new(new())).encode()
     });
     let mut out = Vec::new();

@@ -85,8 +85,8 @@ pub fn is_unimportant(stanza: &Stanza) -> bool {
         Kind::Message
             if stanza.payload.has("event", ns::PUBSUB_EVENT) && !stanza.payload.has("body", ns::CLIENT) =>
         {
-            let event = stanza.payload.get("event", ns::PUBSUB_EVENT);
-            event.iter().flat_map(Element::elements).all(|news| news.attribute("node") != Some(ns::DISPLAYED))
+            // Its bytes are searched, not parsed: one event goes to many. A wrong match only sends it sooner.
+            !str::from_utf8(stanza.payload.bytes()).is_ok_and(|payload| payload.contains(ns::DISPLAYED))
         }
         Kind::Message => stanza.payload.children().all(|child| {
             says_little(child.name, child.ns) || (child.ns == ns::CARBONS && copies_little(&child.element()))

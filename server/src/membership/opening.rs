@@ -22,6 +22,7 @@ use super::raft_thread::{RaftThread, on_server_runtime};
 use super::removed_node::RemovedNode;
 use super::{ClusterMode, ClusterNode, JoinProgress, Membership, OpenError, say, upgrading};
 use crate::config;
+use crate::random::random_bytes;
 use crate::storage::{NodeState, Store};
 use crate::telemetry::health::{Condition, Health};
 
@@ -236,7 +237,7 @@ async fn open(
     })
     .map_err(|error| OpenError::Cluster(format!("cluster.listen ({}): {error}", config.cluster.listen)))?;
     let mut seed = [0; 8];
-    crate::c2s::random_bytes(&mut seed);
+    random_bytes(&mut seed);
     let parts = MemberParts {
         id,
         peer: NodeAddress { name: plan.name.to_string(), address: part.address.clone() },
@@ -298,7 +299,7 @@ fn proof(proof: &Proof) -> Result<links::Proof, OpenError> {
 /// Of a new cluster.
 pub(super) fn random_identity() -> String {
     let mut bytes = [0; 16];
-    crate::c2s::random_bytes(&mut bytes);
+    random_bytes(&mut bytes);
     hex::encode(bytes)
 }
 

@@ -1,7 +1,8 @@
 //! Entity capabilities (XEP-0115, XEP-0390): our own in the stream features and under their disco node; those of clients and
 //! of contacts on other servers asked for once per hash, verified before they are believed, and kept over restarts.
 
-use std::sync::Arc;
+use std::collections::VecDeque;
+use std::sync::{Arc, Weak};
 
 use ahash::HashMap;
 use arc_swap::ArcSwap;
@@ -29,6 +30,8 @@ const NODE_MAX_BYTES: usize = 1023;
 const REMOTE_WAITING: usize = 256;
 /// Others that are asked when the first one's answer proves nothing.
 const SUBSTITUTES: usize = 8;
+/// Sessions that wait for their turn to be asked. Further ones are asked at their next presence.
+const POSTPONED: usize = 65_536;
 
 pub struct Caps {
     live: Arc<ArcSwap<Config>>,
@@ -48,6 +51,7 @@ struct Finder {
     /// What is being found out, and who else announced it meanwhile. A plain lock: nothing waits
     /// under it.
     asking: Mutex<HashMap<Arc<str>, Waiting>>,
+    postponed: Mutex<VecDeque<Weak<Session>>>,
 }
 
 /// By its address, and the account that it is or shows its presence.
@@ -76,21 +80,12 @@ struct Announced {
 
 impl Caps {
     pub fn new(live: Arc<ArcSwap<Config>>, capabilities: Arc<Capabilities>) -> Caps {
-        let finder = Finder { capabilities, asking: Mutex::default() };
+        let finder = Finder { capabilities, asking: Mutex::default(), postponed: Mutex::default() };
         Caps { live, finder: Arc::new(finder), own: Mutex::default() }
     }
 
     fn hear(&self, session: &Arc<Session>, presence: &Stanza, router: &Arc<Router>) {
-        let Some(announced) = Announced::read(presence, session) else { return };
-        match self.finder.capabilities.hear(session, &announced.key) {
-            Heard::New => self.finder.begin(
-                Announcer::Session(session.clone()),
-                announced,
-                self.live.load().modules.caps.pending_queries as usize,
-                router,
-            ),
-            Heard::Settled => tell_hooks(session, router),
-        }
+        self.finder.hear(session, presence, self.live.load().modules.caps.pending_queries as usize, router);
     }
 
     /// Computed anew when a reload has replaced the configuration, which may change what is announced.
@@ -273,6 +268,25 @@ impl Announced {
 }
 
 impl Finder {
+    fn hear(self: &Arc<Self>, session: &Arc<Session>, presence: &Stanza, most: usize, router: &Arc<Router>) {
+        let Some(announced) = Announced::read(presence, session) else { return };
+        match self.capabilities.hear(session, &announced.key) {
+            Heard::New => self.begin(Announcer::Session(session.clone()), announced, most, router),
+            Heard::Settled => tell_hooks(session, router),
+        }
+    }
+
+    fn hear_postponed(self: &Arc<Self>, most: usize, router: &Arc<Router>) {
+        while self.asking.lock().len() < most {
+            let Some(session) = self.postponed.lock().pop_front() else { return };
+            if let Some(session) = session.upgrade().filter(|session| session.ended().is_none())
+                && let Some(presence) = session.presence()
+            {
+                self.hear(&session, &presence.stanza, most, router);
+            }
+        }
+    }
+
     /// Finds out what it means in a task of its own, one per hash.
     fn begin(
         self: &Arc<Self>,
@@ -287,17 +301,23 @@ impl Finder {
             Some(waiting)
                 if waiting.len() >= REMOTE_WAITING && matches!(announcer, Announcer::Contact(..)) => {}
             Some(waiting) => _ = waiting.insert(announcer.key(), announcer),
-            // Its next presence is soon enough.
             None if under_way >= most => {
                 router.metrics.refused(Bound::PendingQueries);
                 if let Announcer::Session(session) = announcer {
                     self.capabilities.forget(session.id);
+                    let mut postponed = self.postponed.lock();
+                    if postponed.len() < POSTPONED {
+                        postponed.push_back(Arc::downgrade(&session));
+                    }
                 }
             }
             None => {
                 asking.insert(announced.key.clone(), Waiting::default());
                 let (this, router) = (self.clone(), router.clone());
-                tokio::spawn(async move { this.find(announcer, &announced, &router).await });
+                tokio::spawn(async move {
+                    this.find(announcer, &announced, &router).await;
+                    this.hear_postponed(most, &router);
+                });
             }
         }
     }

@@ -19,6 +19,7 @@ impl Module for Muc {
     /// Also without a service: other nodes may have one, and a removed account is to leave the rooms of earlier days.
     fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
         host.on_rooms(self.rooms.clone());
+        host.on_account_removal(self.rooms.clone());
         host.on_session(self.rooms.clone());
         let on = &self.config.modules;
         for (enabled, label, name) in

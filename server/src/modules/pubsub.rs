@@ -25,6 +25,7 @@ impl Module for PubsubService {
     /// The hooks are there without the service too: accounts have nodes, and other servers may have the service.
     fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
         host.on_pubsub(Box::new(self.pubsub.clone()));
+        host.on_account_removal(Arc::new(self.pubsub.clone()));
         host.on_session(self.clone());
         if self.enabled {
             let iq = [ns::PUBSUB, ns::PUBSUB_OWNER, ns::DISCO_INFO, ns::DISCO_ITEMS]

@@ -11,7 +11,7 @@ use super::replica::Waiter;
 use super::wire::{Action, Outcome, Reply, Request};
 use super::{Rooms, busy, directory, is_light, log};
 use crate::archive::{self, RoomView, Source};
-use crate::router::hooks::{IqResult, OnRooms, RoutedStanza, Sender};
+use crate::router::hooks::{IqResult, OnAccountRemoval, OnRooms, RoutedStanza, Sender};
 use crate::router::{Handled, Router, Undecided};
 use crate::session::Delivery;
 use crate::storage::{Fut, StoreFut};
@@ -31,7 +31,9 @@ impl OnRooms for Rooms {
             Err(error) => tracing::error!(node = from.0, %error, "a message about a room cannot be read"),
         }
     }
+}
 
+impl OnAccountRemoval for Rooms {
     fn on_account_removal<'a>(&'a self, account: &'a BareJid, router: &'a Arc<Router>) -> StoreFut<'a, ()> {
         Box::pin(self.forget(account, router))
     }

@@ -11,6 +11,7 @@ use super::wire::{Action, Outcome, Reply};
 use super::{Rooms, store_away};
 use crate::archive::rsm::Page;
 use crate::module_registry::{Identity, info};
+use crate::random::random_id;
 use crate::router::Router;
 use crate::router::hooks::RoutedStanza;
 use crate::storage::rooms::ROOM;
@@ -55,7 +56,7 @@ impl Rooms {
             }
             (BLOCKING, _) => block(own()?, query, router).await,
             (CREATE, Type::Set) => {
-                let room = BareJid::new(Some(&hex::encode(rand::random::<[u8; 12]>())), service.domain());
+                let room = BareJid::new(Some(&random_id()), service.domain());
                 let room = room.map_err(|_| StanzaError::jid_malformed())?;
                 self.ask(&room, seat, Action::Stanza(routed.stanza.clone().with_to(room.jid())), router).await
             }

@@ -16,6 +16,7 @@ use crate::events::{self, Events};
 use crate::expiry::ExpiryClock;
 use crate::membership::{self, OpenError};
 use crate::plugins;
+use crate::random::random_bytes;
 use crate::router::{Domain, Domains, Save, StanzaIds};
 use crate::storage::{Cache, Store, StoreError};
 use crate::telemetry::metrics::Metrics;
@@ -135,7 +136,7 @@ pub(super) async fn shared_key<const N: usize>(
     name: &str,
 ) -> Result<[u8; N], StartError> {
     let mut proposed = vec![0; N];
-    crate::c2s::random_bytes(&mut proposed);
+    random_bytes(&mut proposed);
     let kept = store.shared_secret(name, proposed).await.map_err(StartError::Store)?;
     kept.try_into()
         .map_err(|_| StartError::Store(StoreError::Damaged(format!("the secret {name} has another length"))))

@@ -62,7 +62,3 @@ fn unsupported(feature: &str) -> StanzaError {
     StanzaError::feature_not_implemented()
         .with_extra(Element::new("unsupported", ns::PUBSUB_ERRORS).attr("feature", feature))
 }
-
-fn random_id() -> String {
-    hex::encode(rand::random::<[u8; 16]>())
-}

@@ -11,7 +11,7 @@ use super::node::{Node, Nodes, affiliate, subscriber};
 use super::{Pubsub, Request};
 use crate::config::PUBSUB_LABEL;
 use crate::router::Router;
-use crate::router::hooks::OnPubsub;
+use crate::router::hooks::{OnAccountRemoval, OnPubsub};
 use crate::storage::pubsub::{ItemFilter, NodeChange, NodeFilter, Removal};
 use crate::storage::{Millis, StoreError, StoreFut};
 
@@ -31,7 +31,9 @@ impl OnPubsub for Arc<Pubsub> {
             router,
         );
     }
+}
 
+impl OnAccountRemoval for Arc<Pubsub> {
     fn on_account_removal<'a>(&'a self, account: &'a BareJid, router: &'a Arc<Router>) -> StoreFut<'a, ()> {
         Box::pin(self.release(account, router))
     }

@@ -330,8 +330,6 @@ pub trait OnRooms: Send + Sync {
     fn on_stanza<'a>(&'a self, routed: RoutedStanza, router: &'a Arc<Router>) -> Fut<'a, Handled>;
     /// Called on the link's task, which never waits.
     fn on_peer_message(&self, from: NodeId, message: &[u8], router: &Arc<Router>);
-    /// An account is about to be removed: the next one of its name is to inherit no affiliation.
-    fn on_account_removal<'a>(&'a self, account: &'a BareJid, router: &'a Arc<Router>) -> StoreFut<'a, ()>;
 }
 
 /// The nodes of PubSub.
@@ -340,9 +338,14 @@ pub trait OnPubsub: Send + Sync {
     fn on_peer_message(&self, message: &[u8], router: &Arc<Router>);
     /// The viewer sees the account's presence from now on.
     fn on_presence_granted(&self, account: &BareJid, viewer: &BareJid, router: &Arc<Router>);
-    /// As [`OnRooms::on_account_removal`].
+}
+
+/// The next account of a name is to inherit nothing that is kept outside the last one's rows.
+pub trait OnAccountRemoval: Send + Sync {
+    /// The account stays if this fails.
     fn on_account_removal<'a>(&'a self, account: &'a BareJid, router: &'a Arc<Router>) -> StoreFut<'a, ()>;
-    fn on_account_removed(&self, account: &BareJid, router: &Arc<Router>);
+
+    fn on_account_removed(&self, _account: &BareJid, _router: &Arc<Router>) {}
 }
 
 /// A session's life.

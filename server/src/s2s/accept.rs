@@ -11,12 +11,11 @@ use super::S2s;
 use super::connect::Security;
 use super::stream::Stream;
 use crate::config::{Policy, S2sTls};
+use crate::random::random_id;
 use crate::router::routes::WIRE_VERSION;
 use crate::streams::listener::Arrival;
 use crate::streams::socket::Socket;
-use crate::streams::xml_stream::{
-    NEGOTIATION, RECEIVING_TIMEOUT, StreamEnd, XmlStream, stream_id, watch_connection,
-};
+use crate::streams::xml_stream::{NEGOTIATION, RECEIVING_TIMEOUT, StreamEnd, XmlStream, watch_connection};
 use crate::tls::PeerCertificate;
 
 /// The other end of a connection that is being negotiated.
@@ -124,6 +123,6 @@ impl Host for Caller<'_> {
     }
 
     fn stream_id(&self) -> String {
-        stream_id()
+        random_id()
     }
 }

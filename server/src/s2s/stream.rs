@@ -19,12 +19,13 @@ use super::connect::{Connected, Ground, Security};
 use super::handle::{Authenticated, Command, StreamHandle};
 use super::remote_domains::RESUMABLE;
 use crate::config::Policy;
+use crate::random::random_id;
 use crate::router::routes::destination::route_address;
 use crate::router::routes::{RecentMessages, Signal};
 use crate::streams::admission::Permit;
 use crate::streams::exchange::Exchange;
 use crate::streams::sender::Attachment;
-use crate::streams::xml_stream::{NEGOTIATION, StreamEnd, XmlStream, stream_id};
+use crate::streams::xml_stream::{NEGOTIATION, StreamEnd, XmlStream};
 use crate::telemetry::bound::Bound;
 use crate::telemetry::remote::StreamKind;
 
@@ -190,7 +191,7 @@ impl Stream {
             (ns::DIALBACK, _) => self.handle_dialback(Dialback::read(&element)?)?,
             (ns::SM, "enable") if may_enable => {
                 // The other direction would have to stand still until then.
-                let id = (sm::Enable::parse(&element).resume && !self.handle.is_bidi).then(stream_id);
+                let id = (sm::Enable::parse(&element).resume && !self.handle.is_bidi).then(random_id);
                 let max = id.as_ref().map(|_| RESUMABLE.as_secs() as u32);
                 sm::write_enabled(
                     Enabled { id: id.as_deref(), max, location: None },

@@ -156,11 +156,6 @@ pub fn watch_connection(stream: &TcpStream, timeout: Duration) {
     let _ = stream.set_nodelay(true);
 }
 
-/// An id that nobody can guess: dialback and a component's handshake rest on it.
-pub fn stream_id() -> String {
-    hex::encode(rand::random::<[u8; 16]>())
-}
-
 impl StreamEnd {
     pub fn fault(condition: StreamCondition, text: impl Into<std::borrow::Cow<'static, str>>) -> StreamEnd {
         StreamEnd::Fault(StreamError::new(condition).with_text(text))

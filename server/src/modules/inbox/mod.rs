@@ -13,6 +13,7 @@ use crate::archive::rsm::Page;
 use crate::archive::send_before;
 use crate::config::Config;
 use crate::module_registry::{Module, RegistryBuilder, Scope};
+use crate::random::random_id;
 use crate::router::hooks::{Answer, AnswerIq, Iq, IqResult};
 use crate::router::{Router, forwarded};
 use crate::session::Delivery;
@@ -127,7 +128,7 @@ async fn send(
         let message = Stanza::message(Type::None)
             .with_from(iq.from.to_bare())
             .with_to(iq.from.clone())
-            .with_id(&hex::encode(rand::random::<[u8; 8]>()));
+            .with_id(&random_id());
         let message = entry(conversation, forwarded::with_delay(&last, conversation.time))
             .iter()
             .fold(message, Stanza::with_child);

@@ -8,6 +8,7 @@ use super::{Actor, Room};
 use crate::muc::affiliation::Affiliation;
 use crate::muc::occupant::Occupant;
 use crate::muc::record::{Hat, encode};
+use crate::random::random_id;
 
 const FORM_TYPE: &str = "urn:xmpp:hats:commands";
 const COMMANDS: [(&str, &str, Affiliation); 6] = [
@@ -70,9 +71,7 @@ impl Room {
             (_, None) => ("executing", Some(self.hat_form(verb))),
             (_, Some(form)) => self.change_hats(verb, form).await.map(|()| ("completed", None))?,
         };
-        let session = command
-            .attribute("sessionid")
-            .map_or_else(|| hex::encode(rand::random::<[u8; 8]>()), str::to_owned);
+        let session = command.attribute("sessionid").map_or_else(random_id, str::to_owned);
         Ok(Element::new("command", ns::COMMANDS)
             .attr("node", node)
             .attr("sessionid", session)

@@ -6,6 +6,7 @@ use xmpp_core::{Element, StanzaError, Type, ns};
 use super::message::unplaced;
 use super::{Actor, Room, reason_in};
 use crate::muc::wire::Request;
+use crate::random::random_id;
 
 pub const FASTEN: &str = "urn:xmpp:fasten:0";
 pub const MODERATION_0: &str = "urn:xmpp:message-moderate:0";
@@ -43,7 +44,7 @@ impl Room {
         let former = moderated(MODERATION_0)
             .child(Element::new("retract", RETRACTION_0))
             .children(reason(MODERATION_0));
-        let id = hex::encode(rand::random::<[u8; 12]>());
+        let id = random_id();
         self.bury(original, told("retracted").attr("id", &id)).await?;
         let announcement = self
             .own_message(Type::Groupchat)

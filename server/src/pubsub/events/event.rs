@@ -8,7 +8,7 @@ use xmpp_core::{BareJid, Element, Stanza, Type, date, ns};
 use super::order::{Key, Stamp};
 use crate::pubsub::config::Field;
 use crate::pubsub::node::Node;
-use crate::pubsub::random_id;
+use crate::random::random_id;
 use crate::session::{Addressing, Delivery};
 use crate::storage::Millis;
 use crate::storage::pubsub::{NodeChange, PubsubItem, Removal};

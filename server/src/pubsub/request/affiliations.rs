@@ -11,7 +11,7 @@ use crate::archive::rsm::Page;
 use crate::pubsub::access::Affiliation;
 use crate::pubsub::events::{Owed, PeerMessage};
 use crate::pubsub::node::{Nodes, affiliate, subscriber};
-use crate::pubsub::random_id;
+use crate::random::random_id;
 use crate::router::hooks::IqResult;
 use crate::storage::pubsub::NodeFilter;
 

@@ -7,7 +7,8 @@ use xmpp_core::{Element, StanzaError, ns};
 
 use super::{Request, away, name_in};
 use crate::pubsub::config::{Field, NodeConfig};
-use crate::pubsub::{random_id, unsupported};
+use crate::pubsub::unsupported;
+use crate::random::random_id;
 use crate::router::hooks::IqResult;
 use crate::storage::pubsub::{NodeChange, Removal};
 
