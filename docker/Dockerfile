@@ -56,6 +56,13 @@ COPY Cargo.lock /
 RUN mkdir /rootfs/usr/share/meerkat && \
     sbom /rootfs/var/lib/dpkg/status.d /Cargo.lock >/rootfs/usr/share/meerkat/sbom.cdx.json
 
+FROM --platform=$BUILDPLATFORM ${DEBIAN} AS web-client
+COPY docker/fetch-web-client docker/*.tgz /src/
+RUN --mount=type=secret,id=ca \
+    if [ -e /run/secrets/ca ]; then export NODE_EXTRA_CA_CERTS=/run/secrets/ca; fi && \
+    if [ ! -e /src/*.tgz ]; then apt-get update -qq && apt-get install -y -qq --no-install-recommends npm; fi && \
+    /src/fetch-web-client /web-client
+
 FROM scratch
 ARG VERSION=unversioned
 ARG REVISION=unknown
@@ -66,6 +73,7 @@ LABEL org.opencontainers.image.title="Meerkat" \
       org.opencontainers.image.version="$VERSION" \
       org.opencontainers.image.revision="$REVISION"
 COPY --from=rootfs /rootfs /
+COPY --from=web-client /web-client /usr/local/share/meerkat/web-client
 COPY --from=binaries / /usr/local/bin/
 ENV PATH=/usr/local/bin:/usr/bin \
     MEERKAT_DATA=/var/lib/meerkat \

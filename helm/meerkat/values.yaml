@@ -56,14 +56,16 @@ nodeport:
   enabled: false
 
 ingress:
-  # Whether an ingress leads to the HTTP port, with uploads and host-meta.
+  # Whether an ingress leads to the HTTP port, with the web client, WebSocket, BOSH and uploads.
   enabled: false
   # The class of its controller. Empty: the default one.
   className: ""
   # Its annotations, as the largest body that the controller lets through.
   annotations: {}
-  # Its host names. Uploads have URLs of the first one, with https.
+  # Its host names. Uploads and invitations have URLs of the first one, with https.
   hosts: []
+  # The networks of its controller, as [10.244.0.0/16], which is then believed about the clients' addresses and TLS.
+  trustedProxies: []
   # Certificates of the controller, as [{secretName: files-tls, hosts: [files.example.com]}].
   tls: []
 

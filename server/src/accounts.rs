@@ -18,6 +18,7 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use ahash::RandomState;
+use arc_swap::ArcSwap;
 use lru::LruCache;
 use parking_lot::Mutex;
 use tokio::time::Instant;
@@ -28,8 +29,9 @@ pub use contacts::{Contact, Contacts};
 use preferences::Preferences;
 use shared::{Found, SharedAccounts, Stamp};
 
-use crate::config::Archiving;
+use crate::config::{Archiving, Config};
 use crate::router::hooks::Answer;
+use crate::storage::push::{self, PushDevice, PushRecord};
 use crate::storage::{AccountNumber, Fut, RosterChange, RosterVersion, Store, StoreError};
 
 const SHARDS: usize = 16;
@@ -39,6 +41,8 @@ const CHANGES: usize = 1024;
 const LIFETIME: Duration = Duration::from_secs(60);
 /// A roster with fewer contacts is read whole, which is one question to the store and not two.
 const LONG: usize = 50;
+/// All guests have this number, which no store gives: reads find nothing, and writes are refused.
+const GUEST: AccountNumber = AccountNumber(0);
 
 /// An account as the router sees it. Shared and never changed: a change makes another one.
 #[derive(Debug, Clone)]
@@ -50,6 +54,8 @@ pub struct AccountInfo {
     pub blocked: Arc<[Jid]>,
     /// What goes into its archive.
     pub archive: Preferences,
+    /// Its devices that can be woken.
+    pub push: Box<[PushDevice]>,
     /// How many subscription requests wait for its answer.
     pub requests: u32,
     /// Of its whole roster, names and groups too.
@@ -67,6 +73,8 @@ pub struct Accounts {
     shared: Option<Arc<SharedAccounts>>,
     /// The other nodes, which are told of changes.
     others: OnceLock<Arc<dyn PeerCaches>>,
+    /// Set where a domain has guests.
+    pub guests: OnceLock<Arc<ArcSwap<Config>>>,
 }
 
 /// The other nodes of a cluster, as far as accounts go.
@@ -104,6 +112,7 @@ impl Accounts {
             changes: (0..CHANGES).map(|_| AtomicU64::new(0)).collect(),
             shared,
             others: OnceLock::new(),
+            guests: OnceLock::new(),
         }
     }
 
@@ -114,6 +123,13 @@ impl Accounts {
 
     /// The account, or `None` where there is none. At once when it is remembered, and no other node can change it.
     pub fn find<'a>(&'a self, jid: &BareJid) -> Answer<'a, Result<Option<Arc<AccountInfo>>, StoreError>> {
+        if self.guests.get().is_some_and(|config| config.load().has_guests(jid.domain())) {
+            let archive = Preferences::of_parts(Some(Archiving::Never), Vec::new(), Vec::new());
+            return Answer::Now(Ok(Some(Arc::new(AccountInfo {
+                archive,
+                ..AccountInfo::without_contacts(GUEST, jid.clone())
+            }))));
+        }
         if let Some(shared) = &self.shared {
             let jid = jid.clone();
             return Answer::later(async move { self.find_shared(shared, jid).await });
@@ -212,13 +228,14 @@ impl Accounts {
             Some(account) => {
                 let blocked = self.store.blocked(account.number).await?;
                 let (roster, requests, contacts) = self.roster(jid, account.number).await?;
-                let archive = self.preferences(account.number).await?;
+                let (archive, push) = self.settings(account.number).await?;
                 Some(Arc::new(AccountInfo {
                     number: account.number,
                     jid: account.jid,
                     banned: account.banned.is_some(),
                     blocked: blocked.into(),
                     archive,
+                    push,
                     requests,
                     roster,
                     contacts,
@@ -261,9 +278,21 @@ impl Accounts {
         Ok((roster.version, requests, Contacts::of(roster)))
     }
 
-    async fn preferences(&self, owner: AccountNumber) -> Result<Preferences, StoreError> {
-        let stored = self.store.item(owner, preferences::COLLECTION, preferences::KEY).await?;
-        Ok(stored.map_or_else(Preferences::default, |stored| Preferences::read(&stored)))
+    /// Most accounts have neither, which one read tells.
+    async fn settings(&self, owner: AccountNumber) -> Result<(Preferences, Box<[PushDevice]>), StoreError> {
+        let (mut archive, mut devices) = Default::default();
+        for collection in self.store.collections(owner).await? {
+            match collection.as_str() {
+                preferences::COLLECTION => {
+                    archive = Preferences::read(
+                        &self.store.item(owner, &collection, preferences::KEY).await?.unwrap_or_default(),
+                    )
+                }
+                push::COLLECTION => devices = PushRecord::read(&*self.store, owner).await?.devices(),
+                _ => {}
+            }
+        }
+        Ok((archive, devices))
     }
 
     fn shard(&self, jid: &BareJid) -> &Mutex<LruCache<BareJid, Entry, RandomState>> {
@@ -288,7 +317,6 @@ impl Entry {
 
 impl AccountInfo {
     /// An account that knows nobody and has set nothing.
-    #[cfg(test)]
     pub fn without_contacts(number: AccountNumber, jid: BareJid) -> AccountInfo {
         AccountInfo {
             number,
@@ -296,10 +324,15 @@ impl AccountInfo {
             banned: false,
             blocked: Arc::default(),
             archive: Preferences::default(),
+            push: Box::default(),
             requests: 0,
             roster: RosterVersion::default(),
             contacts: Contacts::default(),
         }
+    }
+
+    pub fn is_guest(&self) -> bool {
+        self.number == GUEST
     }
 
     /// Of its block list, the same on all nodes (FNV-1a).

@@ -1,6 +1,7 @@
 //! The accounts as an operator and in-band registration manage them: made, changed, banned and removed
 //! in one place, whoever asks.
 
+pub mod external;
 mod import;
 mod keys;
 mod rows;
@@ -21,7 +22,7 @@ use crate::passwords::{Busy, Passwords};
 use crate::router::Router;
 use crate::router::peers::SessionLocation;
 use crate::session::End;
-use crate::storage::{Account, Authentication, StoreError, Write};
+use crate::storage::{Account, StoreError, Write};
 use crate::telemetry::bound::Bound;
 
 use import::ImportThreads;
@@ -37,6 +38,7 @@ pub struct Directory {
     /// Logins use the same threads.
     pub passwords: Arc<Passwords>,
     import_threads: ImportThreads,
+    external: Vec<external::External>,
     config: Arc<ArcSwap<Config>>,
     /// Told of each account that is removed: something that it owned may have to be cleared away.
     pub removals: Arc<Notify>,
@@ -70,7 +72,14 @@ type Done = Result<(), DirectoryError>;
 impl Directory {
     pub fn new(router: &Arc<Router>, passwords: Arc<Passwords>, config: Arc<ArcSwap<Config>>) -> Directory {
         let (router, import_threads) = (Arc::downgrade(router), ImportThreads::new());
-        Directory { router, passwords, import_threads, config, removals: Arc::default() }
+        Directory {
+            router,
+            passwords,
+            import_threads,
+            external: Vec::new(),
+            config,
+            removals: Arc::default(),
+        }
     }
 
     /// The address of an account on a domain that is served, whether or not there is one.
@@ -120,11 +129,32 @@ impl Directory {
         Ok(())
     }
 
+    /// Adds keys that a client has made (XEP-0480), unless the password is no longer that of `proved`.
+    pub async fn add_secrets(
+        &self,
+        jid: &BareJid,
+        proved: &ScramSecret,
+        mut secrets: Vec<ScramSecret>,
+    ) -> Done {
+        let router = self.router()?;
+        let stored = router
+            .store
+            .secrets(jid)
+            .await
+            .map_err(DirectoryError::Store)?
+            .map(|stored| stored.by_hash)
+            .unwrap_or_default();
+        secrets.retain(|new| stored.iter().all(|old| old.hash != new.hash));
+        secrets.extend(stored);
+        let swap = Write::SwapSecrets { jid: jid.clone(), expected: proved.stored_key.clone(), secrets };
+        router.store.write(swap).await.map(drop).map_err(DirectoryError::Store)
+    }
+
     /// Is it the account's password?
     pub async fn check_password(&self, jid: &BareJid, password: &str) -> Result<bool, DirectoryError> {
         let router = self.router()?;
-        if router.store.authentication(jid.domain()) == Authentication::Verify {
-            return router.store.verify(jid, password).await.map_err(DirectoryError::Store);
+        if !self.is_internal(jid.domain()) {
+            return Ok(self.verify(jid.local(), jid.domain(), password).await?.is_some());
         }
         let secrets = router.store.secrets(jid).await.map_err(DirectoryError::Store)?;
         let secrets = secrets.ok_or_else(|| DirectoryError::Missing(jid.clone()))?;
@@ -202,7 +232,7 @@ impl Directory {
 /// What several of them do.
 impl Directory {
     fn router(&self) -> Result<Arc<Router>, DirectoryError> {
-        let stopped = || DirectoryError::Store(StoreError::Unavailable("the server has stopped".to_owned()));
+        let stopped = || DirectoryError::Store(StoreError::server_stopped());
         self.router.upgrade().ok_or_else(stopped)
     }
 
@@ -234,7 +264,7 @@ impl Directory {
     }
 
     fn policy(&self, jid: &BareJid) -> Result<KeyPolicy, DirectoryError> {
-        if self.router()?.store.authentication(jid.domain()) == Authentication::Verify {
+        if !self.is_internal(jid.domain()) {
             return Err(DirectoryError::KeptElsewhere(jid.domain().to_owned()));
         }
         Ok(KeyPolicy::of(&self.config.load(), jid.domain()))

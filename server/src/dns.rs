@@ -1,6 +1,6 @@
 //! Questions to DNS: SRV records, addresses, and answers that a resolver of this machine has validated.
 
-use std::net::{IpAddr, SocketAddr};
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::time::Duration;
 
 use hickory_resolver::TokioResolver;
@@ -147,4 +147,24 @@ fn resolver(name_servers: &[SocketAddr]) -> Result<TokioResolver, DnsError> {
     builder.options_mut().negative_max_ttl = Some(NEGATIVE_TTL);
     builder.options_mut().cache_size = CACHED_ANSWERS;
     builder.build()
+}
+
+/// May a name that a stranger has given lead to this address?
+pub fn is_public(address: IpAddr) -> bool {
+    let inner =
+        |high: u16, low: u16| is_public(Ipv4Addr::from(u32::from(high) << 16 | u32::from(low)).into());
+    match address.to_canonical() {
+        IpAddr::V4(v4) => {
+            // This network, the shared space of RFC 6598, protocol assignments, multicast and beyond.
+            let is_special =
+                matches!(v4.octets(), [0, ..] | [100, 64..128, ..] | [192, 0, 0, _] | [224..=255, ..]);
+            !(is_special || v4.is_private() || v4.is_loopback() || v4.is_link_local())
+        }
+        IpAddr::V6(v6) => match v6.segments() {
+            // NAT64 and 6to4 lead to the IPv4 address within them, and Teredo to one that is hidden.
+            [0x64, 0xff9b, 0, 0, 0, 0, high, low] | [0x2002, high, low, ..] => inner(high, low),
+            [0x2001, 0, ..] => false,
+            [first, ..] => first >> 13 == 1,
+        },
+    }
 }

@@ -1,10 +1,11 @@
 //! All that the modules registered: hooks in their order, features, answers, services.
 
 use std::collections::HashMap;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use xmpp_core::{Element, ns};
 
+use crate::commands::Commands;
 use crate::router::hooks::{
     AnswerIq, OnAccountRemoval, OnDelivered, OnOffline, OnPubsub, OnReceived, OnRemote, OnRooms, OnSent,
     OnSession, RegisterAccount,
@@ -55,6 +56,9 @@ pub struct ModuleRegistry {
     pub account_features: Vec<&'static str>,
     /// Services beside the domain, each at an address of its own, by the first label of that.
     pub services: HashMap<&'static str, Service>,
+    /// They come with the control socket, when the node is built already.
+    pub operator_commands: OnceLock<Arc<dyn Commands>>,
+    commands: Vec<Arc<dyn Commands>>,
     server_forms: Vec<Form>,
     server_nodes: Vec<Node>,
     features_after_login: Vec<StreamFeature>,
@@ -136,6 +140,11 @@ impl RegistryBuilder {
 
     pub fn on_pubsub(&mut self, hook: Box<dyn OnPubsub>) {
         self.registry.pubsub = Some(hook);
+    }
+
+    /// Ad-hoc commands of the domain.
+    pub fn commands(&mut self, commands: Arc<dyn Commands>) {
+        self.registry.commands.push(commands);
     }
 
     pub fn archives(&mut self) {
@@ -234,6 +243,10 @@ impl ModuleRegistry {
     /// The disco information under a node of the domain.
     pub fn server_node(&self, node: &str) -> Option<Element> {
         self.server_nodes.iter().find_map(|known| known(self, node))
+    }
+
+    pub fn commands(&self) -> Vec<&dyn Commands> {
+        self.commands.iter().chain(self.operator_commands.get()).map(|commands| &**commands).collect()
     }
 
     pub fn account_info(&self) -> Element {

@@ -11,7 +11,7 @@ mod start_error;
 mod transfer_tests;
 mod work;
 
-pub use commands::NodeCommand;
+pub use crate::router::peers::NodeCommand;
 pub use draining::Drained;
 pub use ports::Listening;
 pub use start_error::StartError;
@@ -36,16 +36,18 @@ use crate::directory::Directory;
 use crate::events::Events;
 use crate::expiry::ExpiryClock;
 use crate::http::Http;
+use crate::invites::Invites;
 use crate::job_lease;
 use crate::membership::{Membership, Opening};
 use crate::modules::{self, Parts};
 use crate::muc::Rooms;
-use crate::passwords::Passwords;
 use crate::plugins;
 use crate::pubsub::Pubsub;
+use crate::push::Push;
 use crate::router::peers::{Drain, PeerReceiver};
 use crate::router::{Router, StanzaIds};
 use crate::s2s::S2s;
+use crate::socks5::Proxy;
 use crate::storage::{Fut, Job, Store};
 use crate::streams::admission::Admission;
 use crate::telemetry::health::{Condition, Health};
@@ -55,7 +57,7 @@ use crate::telemetry::traces::Tracer;
 use crate::tls::{Tls, Trust};
 use crate::uploads::{PublicUrl, Uploads};
 use monitoring::Monitoring;
-use parts::{Shared, cold, domains, events, plan, shared_key, uploads};
+use parts::{Shared, cold, devices, directory, domains, events, plan, push, shared_key, uploads};
 use settings::Sources;
 
 /// What clients may take to close their connections when the server stops.
@@ -70,6 +72,8 @@ pub struct Node {
     pub directory: Arc<Directory>,
     pub rooms: Arc<Rooms>,
     pub pubsub: Arc<Pubsub>,
+    push: Arc<Push>,
+    proxy: Arc<Proxy>,
     pub uploads: Arc<Uploads>,
     /// Over the store, where there are cold files or may be.
     pub cold: Option<Arc<Cold>>,
@@ -218,18 +222,18 @@ impl Node {
             Accounts::new(store.clone(), config.storage.cached_accounts as usize, accounts),
         );
         router.routes.config.store(config.clone());
-        let passwords = Arc::new(Passwords::new(
-            config.auth.hashing_threads as usize,
-            config.auth.hashing_queue as usize,
-        ));
         let live = Arc::new(ArcSwap::new(config.clone()));
-        let directory = Arc::new(Directory::new(&router, passwords, live.clone()));
+        let directory = directory(&router, &live)?;
         let expiry = Arc::new(ExpiryClock::open(clock, &*store).await.map_err(StartError::Store)?);
         let events = events(&config, &store, StanzaIds::new(&stanza_id_key), &expiry, &metrics)?;
         let uploads = uploads(&live, data_dir, &store, &expiry, &directory, &metrics).await?;
         let rooms = Rooms::start(&router, live.clone(), &shared_key::<32>(&store, "muc.occupant_ids").await?);
         let pubsub = Pubsub::start(&router, live.clone());
         let parts = Parts {
+            devices: devices(&router, &directory, &live, data_dir).await?,
+            invites: Arc::new(Invites::new(&router, live.clone(), uploads.clone())),
+            push: push(&router, &live).await?,
+            proxy: Arc::new(Proxy::new(live.clone(), metrics.clone())),
             pubsub: pubsub.clone(),
             rooms: rooms.clone(),
             config: config.clone(),
@@ -255,12 +259,12 @@ impl Node {
             router.clone(),
             tls.clone(),
             admission,
-            directory.clone(),
+            (directory.clone(), parts.devices, parts.invites),
             config.clone(),
             fake_key,
             closes,
         );
-        let http = Http::new(uploads.clone(), tls.clone(), &config, metrics.clone());
+        let http = Http::new(uploads.clone(), c2s.clone(), live.clone(), metrics.clone());
         let trust = Trust::new(config.s2s.ca.as_deref()).map_err(StartError::Authorities)?;
         let s2s =
             S2s::new(router.clone(), tls.clone(), trust, &shared_key::<32>(&store, "s2s.dialback").await?);
@@ -275,6 +279,8 @@ impl Node {
             directory,
             rooms,
             pubsub,
+            push: parts.push,
+            proxy: parts.proxy,
             uploads,
             cold,
             events,
@@ -301,6 +307,7 @@ impl Node {
         let node = Arc::new(node);
         let _ = node.router.peers.commands.set(Arc::<Node>::downgrade(&node));
         node.read_domains().await.map_err(StartError::Store)?;
+        node.c2s.invites.list().await.map_err(StartError::Store)?;
         Ok(node)
     }
 
@@ -314,6 +321,9 @@ impl Node {
         self.uploads.reached_at(PublicUrl::listening(&listening.http));
         tokio::spawn(self.clone().own_routes());
         tokio::spawn(self.clone().follow_domains());
+        if config.modules.push.enabled {
+            tokio::spawn(self.push.clone().recover(self.router.clone()));
+        }
         tokio::spawn(self.uploads.clone().clean(self.turn(Job::Expiry)));
         self.cold.iter().for_each(|cold| self.tend(cold));
         self.events.iter().for_each(Events::start);

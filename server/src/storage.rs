@@ -6,6 +6,7 @@
 //! the server; modules see the traits and never a plugin.
 
 pub mod archive;
+pub mod authenticator;
 pub mod blobs;
 pub mod cache;
 pub mod cold;
@@ -18,6 +19,8 @@ pub mod numbers;
 pub mod observer;
 pub mod outbox;
 pub mod pubsub;
+pub mod push;
+pub mod records;
 pub mod refusal;
 pub mod rooms;
 pub mod roster;
@@ -101,24 +104,33 @@ pub struct Secrets {
     pub banned: bool,
 }
 
-/// How a domain's passwords are checked; the mechanisms offered follow from it.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Authentication {
-    /// The store gives StoredKey and ServerKey: SCRAM and PLAIN.
-    Secrets,
-    /// The store says yes or no to a password or token: PLAIN and the like only.
-    Verify,
+/// An item of an account, with all else that a login by token needs.
+#[derive(Debug, PartialEq, Eq)]
+pub struct LoginItem {
+    pub owner: AccountNumber,
+    pub banned: bool,
+    /// Of its secrets. A new password has new ones.
+    pub salts: Vec<Vec<u8>>,
+    pub value: Bytes,
+}
+
+/// Number, ban, value and one salt, as SQL gives them.
+pub type LoginRow = (i64, bool, Vec<u8>, Option<Vec<u8>>);
+
+impl LoginItem {
+    pub fn of_rows(mut rows: Vec<LoginRow>) -> Option<LoginItem> {
+        let salts = rows.iter_mut().filter_map(|row| row.3.take()).collect();
+        let (owner, banned, value, _) = rows.pop()?;
+        Some(LoginItem { owner: AccountNumber(owner as u64), banned, salts, value: value.into() })
+    }
 }
 
 pub trait Users: Send + Sync {
-    fn authentication(&self, domain: &str) -> Authentication;
     /// The account, or `None` where it does not exist.
     fn account<'a>(&'a self, jid: &'a BareJid) -> StoreFut<'a, Option<Account>>;
     /// `None` where the account does not exist, which takes as long to say as that it does: who tries to log in
     /// waits for it, and must not learn which accounts there are (RFC 5802 section 9).
     fn secrets<'a>(&'a self, jid: &'a BareJid) -> StoreFut<'a, Option<Secrets>>;
-    /// For `Authentication::Verify`. A store of secrets answers `Unavailable`.
-    fn verify<'a>(&'a self, jid: &'a BareJid, password: &'a str) -> StoreFut<'a, bool>;
     /// Accounts of a domain in the order of their addresses, those behind `after`.
     fn accounts<'a>(
         &'a self,
@@ -197,6 +209,22 @@ pub trait Items: Send + Sync {
     fn items<'a>(&'a self, owner: AccountNumber, collection: &'a str) -> StoreFut<'a, Vec<(String, Bytes)>>;
     /// The names of the account's collections that have anything in them.
     fn collections<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Vec<String>>;
+    /// In one read. `None` where the account or the item is not there.
+    fn login_item<'a>(
+        &'a self,
+        jid: &'a BareJid,
+        collection: &'a str,
+        key: &'a str,
+    ) -> StoreFut<'a, Option<LoginItem>>;
+
+    /// The accounts that have anything in a collection, in the order of their numbers.
+    fn owners<'a>(
+        &'a self,
+        collection: &'a str,
+        after: AccountNumber,
+        limit: usize,
+    ) -> StoreFut<'a, Vec<(AccountNumber, BareJid)>>;
+
     /// Values that belong to no account: verified entity capabilities, by hash and `ver`.
     fn shared_item<'a>(&'a self, collection: &'a str, key: &'a str) -> StoreFut<'a, Option<Bytes>>;
 }

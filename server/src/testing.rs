@@ -16,17 +16,22 @@ use xmpp_core::{BareJid, Jid, Stanza};
 use crate::accounts::Accounts;
 use crate::clock::Clock;
 use crate::config::Config;
+use crate::devices::Devices;
 use crate::directory::Directory;
 use crate::expiry::ExpiryClock;
+use crate::invites::Invites;
 use crate::membership::on_server_runtime;
 use crate::module_registry::ModuleRegistry;
 use crate::modules::{self, Parts};
 use crate::passwords::Passwords;
 use crate::plugins::disk::Disk;
 use crate::plugins::memory::Memory;
+use crate::push::Push;
+use crate::push::gateway::{Gateway, webpush};
 use crate::router::peers::PeerReceiver;
 use crate::router::{self, Domains, Handled, Router, StanzaIds};
 use crate::session::{ClientConnection, End, MailboxBounds, Session};
+use crate::socks5::Proxy;
 use crate::storage::{AccountNumber, RosterItem, Store, Subscription, Users, Write, Written};
 use crate::telemetry::metrics::Metrics;
 use crate::uploads::{BlobStores, Uploads};
@@ -104,12 +109,19 @@ impl TestServer {
             &[7; 32],
             directory.removals.clone(),
         );
+        let uploads = Arc::new(uploads);
+        let gateway =
+            Gateway::new(&config.modules.push, &webpush::new_key(), router.clock).expect("no files");
         let parts = Parts {
+            devices: Arc::new(Devices::new(&router, directory.clone(), live.clone(), &[7; 32], &[8; 32])),
+            invites: Arc::new(Invites::new(&router, live.clone(), uploads.clone())),
+            push: Arc::new(Push::new(live.clone(), gateway)),
+            proxy: Arc::new(Proxy::new(live.clone(), router.metrics.clone())),
             config,
             live: live.clone(),
             store: store.clone(),
             directory: directory.clone(),
-            uploads: Arc::new(uploads),
+            uploads,
             rooms: crate::muc::Rooms::start(&router, live.clone(), &[7; 32]),
             pubsub: crate::pubsub::Pubsub::start(&router, live.clone()),
             events: None,

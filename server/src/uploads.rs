@@ -120,6 +120,13 @@ struct Claim<'a> {
 }
 
 impl Uploads {
+    /// The beginning of the URLs of the HTTP ports; `None` where there is no port.
+    pub fn http_url(&self, domain: &str) -> Option<String> {
+        let config = self.live.load();
+        (!config.listen.http.is_empty())
+            .then(|| self.place.load().base(config.general.http_url.as_ref(), domain))
+    }
+
     pub fn new(
         store: Arc<dyn Store>,
         places: BlobStores,
@@ -268,8 +275,11 @@ impl Uploads {
 
     /// The URL under which a file is served.
     pub fn url(&self, domain: &str, file: &File) -> String {
-        let settings = &self.live.load().modules.upload;
-        let base = self.place.load().base(settings.base_url.as_ref(), domain);
+        let config = self.live.load();
+        let base = self
+            .place
+            .load()
+            .base(config.modules.upload.base_url.as_ref().or(config.general.http_url.as_ref()), domain);
         format!("{base}/upload/{}/{}", file.name, escape(&file.title))
     }
 

@@ -3,6 +3,8 @@ import asyncio
 import contextlib
 import contextvars
 import itertools
+import json
+import os
 import resource
 import subprocess
 import tempfile
@@ -12,6 +14,9 @@ from pathlib import Path
 FOLDER = Path(tempfile.mkdtemp(prefix="meerkat-federation-"))
 CA = FOLDER / "ca.pem"
 PATIENCE = 40
+# The address whose headers the HTTP ports believe.
+PROXY = "192.0.2.254"
+SCRIPTS = Path(__file__).resolve().with_name("scripts")
 # The stack of the check that runs: its processes end with it.
 CLEANUP = contextvars.ContextVar("cleanup")
 NEW_KEY = "-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes"
@@ -79,6 +84,29 @@ def spawn(command, log, **options):
     return process
 
 
+class Script:
+    """A program of scripts/. It is given its settings as JSON, and tells what happens, a JSON object a line."""
+
+    def __init__(self, name, **settings):
+        self.log, self._taken = Path(tempfile.mkdtemp(prefix=name, dir=FOLDER)) / "log", set()
+        self.process = spawn(["node", SCRIPTS / f"{name}.mjs", json.dumps(settings, default=str)], self.log,
+                             env=os.environ | {"NODE_EXTRA_CA_CERTS": str(CA), "HOME": str(self.log.parent), "TMPDIR": str(FOLDER)})
+
+    def told(self, **wanted):
+        """By their lines, those that were not expected yet."""
+        lines = enumerate(self.log.read_text().split("\n")[:-1])
+        told = {number: json.loads(line) for number, line in lines if line.startswith('{"') and number not in self._taken}
+        return {number: one for number, one in told.items() if wanted.items() <= one.items()}
+
+    async def expect(self, seconds=PATIENCE, **wanted):
+        def failure():
+            return f"{wanted} in {self.log.read_text()[-2500:]}"
+        await until(lambda: self.told(**wanted) or self.process.poll() is not None, failure, seconds)
+        assert (told := self.told(**wanted)), failure()
+        self._taken.add(min(told))
+        return told[min(told)]
+
+
 async def until(holds, what, seconds=PATIENCE):
     """`holds` may give something to await."""
     end = time.monotonic() + seconds
@@ -88,8 +116,9 @@ async def until(holds, what, seconds=PATIENCE):
     return result
 
 
-async def listens(address, port):
+async def listens(address, port, failure=lambda: None):
     async def connects():
+        assert not failure(), failure()
         with contextlib.suppress(OSError):
             (await asyncio.open_connection(address, port))[1].close()
             return True

@@ -1,13 +1,15 @@
-"""Two servers of one kind on one core under the load tool; the memory of idle streams and of occupants; the take-over of rooms."""
+"""Two servers of one kind on one core under the load tool; the memory of idle streams and of occupants; the take-over of rooms; PubSub."""
 import asyncio
 import json
 import re
+import signal
 import statistics
 import time
 from datetime import datetime
 from pathlib import Path
 
 import lab
+from checks.pubsub import NICK
 from checks.rooms import owner_nodes
 from clients import client
 from servers import BINARY, Ejabberd, Meerkat, Prosody, meerkats
@@ -129,6 +131,68 @@ async def take_over():
     await asyncio.gather(nodes[0].stop(), nodes[1].stop())
 
 
+def processor_time(server, threads=""):
+    """In microseconds, of the threads whose names have that text."""
+    tasks = Path(f"/proc/{server.process.pid}/task").iterdir()
+    return sum(int((task / "schedstat").read_text().split()[0]) for task in tasks if threads in (task / "comm").read_text()) / 1000
+
+
+def pubsub(request, to="", type="set"):
+    return f"<iq type='{type}' id='q' {to}><pubsub xmlns='http://jabber.org/protocol/pubsub'>{request}</pubsub></iq>"
+
+
+def item(node):
+    return f"<publish node='{node}'><item id='current'><nick xmlns='{NICK}'>Romeo</nick></item></publish>"
+
+
+async def many_nodes():
+    """A service of 10 nodes and one of 10 000 take turns."""
+    services = []
+    for count in (10, 10_000):
+        server = await Meerkat('modules.pubsub.publishes_per_second = "none"').start()
+        wire, to = await Wire.to_server(server), f"to='pubsub.{server.domain}'"
+        await wire.log_in("load0")
+        tool(server, "register --count 20 --prefix user")
+        for node in range(count):
+            await wire.ask(pubsub(item(node), to), "</publish>")
+        services.append((count, server, wire, to, []))
+    for count, server, wire, to, runs in services * 5:
+        runs.append([])
+        for request in (lambda node: pubsub(item(node), to), lambda node: pubsub(f"<items node='{node}'/>", to, "get")):
+            before = processor_time(server)
+            for turn in range(1000):
+                await wire.ask(request(turn * 7919 % count), "</pubsub></iq>")
+            runs[-1].append((processor_time(server) - before) / 1000)
+        logins = tool(server, f"login --prefix user --accounts 20 --presence --warmup 0 --duration 1 --pid {server.process.pid}")
+        runs[-1].append(logins["phases"][0]["server"]["cpu_us_per_operation"])
+    for count, *_, runs in services:
+        print(f"{count} nodes: publish, fetch, login take", *(f"{statistics.median(each):.0f}" for each in zip(*runs)), "us", flush=True)
+
+
+async def last_items():
+    """A login that is given an item of each of 200 contacts: after a start of the server, and again."""
+    server = await Meerkat().start()
+    juliet = await client(server)
+    for number in range(200):
+        wire = await Wire.to_server(server)
+        await wire.log_in(f"contact{number}")
+        await wire.ask(f"<presence type='subscribed' to='{juliet.jid}'/>{pubsub(item(NICK))}", "</publish>")
+        juliet.send(f"<presence type='subscribe' to='contact{number}@{server.domain}'/>")
+    await juliet.expect("contact199", "subscription='to'")
+    await server.stop(signal.SIGTERM)
+    await server.start()
+    for name in ("first", "second", "third"):
+        party = await client(server, juliet.user)
+        await party.xmpp["xep_0030"].add_feature(f"{NICK}+notify")
+        await party.xmpp["xep_0115"].update_caps(broadcast=False)
+        store, whole = processor_time(server, "sqlite"), processor_time(server)
+        party.xmpp.send_presence()
+        await lab.until(lambda: len(party.find("<event")) >= 200, "200 items")
+        print(f"200 last items, {name} login: {processor_time(server, 'sqlite') - store:.0f} us of the store, "
+              f"{processor_time(server) - whole:.0f} us in all", flush=True)
+        await party.xmpp.disconnect()
+
+
 async def pairs():
     print("| pair | CPU of both per message | median at 200/s, within one | between two |\n|---|---|---|---|")
     for name, make in KINDS.items():
@@ -136,6 +200,6 @@ async def pairs():
 
 
 async def main(names):
-    for measure in (idle_streams, pairs, occupants, take_over):
+    for measure in (idle_streams, pairs, occupants, take_over, many_nodes, last_items):
         if not names or measure.__name__ in names:
             await measure()

@@ -26,7 +26,7 @@ class Server:
 
     async def start(self):
         self.process = lab.spawn(self.command, self.folder / "log", env=os.environ | self.environment)
-        await lab.listens(self.address, 5269)
+        await lab.listens(self.address, 5269, lambda: self.process.poll() and self.log())
         await self.until_ready()
         return self
 
@@ -50,7 +50,7 @@ class Meerkat(Server):
 
     def configure(self, settings):
         """Lines with dotted keys, in which DOMAIN stands for its own."""
-        at = f'ip = "{self.address}"'
+        at, uploads = f'ip = "{self.address}"', f'modules.upload.base_url = "http://{self.address}:5280"'
         (self.folder / "meerkat.toml").write_text(f"""
 general.hosts = ["{self.domain}"]
 general.data_dir = "{self.folder}/data"
@@ -60,15 +60,16 @@ tls.certificates = [{{ certificate = "{self.pem}", key = "{self.pem}" }}]
 listen.c2s = [{{ {at}, tls = "starttls-optional" }}]
 listen.s2s = [{{ {at} }}, {{ {at}, port = 5270, tls = "direct" }}]
 listen.component = [{{ {at} }}]
-listen.http = [{{ {at} }}]
+listen.http = [{{ {at}, trusted_proxies = ["{lab.PROXY}"] }}, {{ {at}, port = 5443, tls = "direct" }}]
 listen.metrics = [{{ {at} }}]
 limits.stanza_bytes = 524288
 limits.pending_commit_bytes = 524288
 limits.bytes_per_second = "none"
 limits.connections_per_address = "none"
 limits.offline_messages = 100000
-modules.register = {{ enabled = true, registrations_per_address = "none" }}
-modules.upload.base_url = "http://{self.address}:5280"
+modules.register.enabled = true
+modules.register.registrations_per_address = "none"
+{uploads * ("upload.base_url" not in settings)}
 s2s.ca = "{lab.CA}"
 {settings.replace("DOMAIN", self.domain)}
 """)
@@ -85,9 +86,12 @@ s2s.ca = "{lab.CA}"
         assert code in (None, tool.returncode), f"{words}: {said}"
         return tool.returncode == 0 if code is None else said
 
+    async def data(self, words):
+        category, command, *_ = words.split()
+        return json.loads(await self.ctl(f"--json {words}"))["data"][category][command]
+
     async def streams(self, **wanted):
-        listed = json.loads(await self.ctl("--json s2s list"))["data"]["s2s"]["list"]
-        return [stream for stream in listed if wanted.items() <= stream.items()]
+        return [stream for stream in await self.data("s2s list") if wanted.items() <= stream.items()]
 
 
 class Postgres:
@@ -122,6 +126,7 @@ async def meerkats(count, settings="", **certificate):
     if count > 1:
         database, seeds = await Postgres().start(), [f"{node.address}:4369" for node in nodes]
         for node in nodes:
+            node.database = database
             node.configure(f'{database.settings}cluster = {{ node = "meerkat@{node.address}", listen = "{node.address}:4369", '
                            f'seeds = {seeds}, cookie = "the cookie of the lab" }}\n{settings}')
     return await asyncio.gather(*(node.start() for node in nodes))

@@ -10,6 +10,7 @@ nodeport: { enabled: true }
 ingress:
   enabled: true
   hosts: [files.example.com]
+  trustedProxies: [10.244.0.0/16]
   tls: [{ secretName: files-tls, hosts: [files.example.com] }]
 redis: { url: "rediss://cache:6379", password: for-redis }
 kafka: { brokers: ["one:9092", "two:9092"], tls: true, sasl: SCRAM-SHA-512, username: meerkat, password: for-kafka }

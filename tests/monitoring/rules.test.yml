@@ -140,6 +140,20 @@ tests:
               summary: "meerkat: 40 events were thrown away"
               runbook_url: https://github.com/meerkat-im/meerkat/blob/main/docs/runbooks.md#eventsdropped
 
+  - name: a key for push that has ended
+    interval: 1m
+    input_series:
+      - { series: 'meerkat_push_wake_ups_total{job="meerkat",instance="a",result="refused"}', values: "0+1x10 20+10x10" }
+    alert_rule_test:
+      - { eval_time: 10m, alertname: PushRefused }
+      - eval_time: 15m
+        alertname: PushRefused
+        exp_alerts:
+          - exp_labels: { severity: warning, job: meerkat }
+            exp_annotations:
+              summary: "meerkat: push services refuse wake-ups"
+              runbook_url: https://github.com/meerkat-im/meerkat/blob/main/docs/runbooks.md#pushrefused
+
   - name: a disk that fills up, and is mounted twice
     interval: 1m
     input_series:

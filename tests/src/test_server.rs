@@ -27,7 +27,7 @@ pub struct TestServer {
     /// One server, or several that are one cluster.
     pub nodes: Vec<Arc<Node>>,
     pub store: Arc<Memory>,
-    config: Config,
+    config: Box<Config>,
     clock: Clock,
     folder: TempDir,
     /// Each connection is to another node than the one before.
@@ -42,8 +42,15 @@ impl TestServer {
         let folder = TempDir::new().map_err(|e| format!("no folder for the server: {e}"))?;
         let (store, clock) = (Arc::new(Memory::new()), Clock::runtime());
         let connections = AtomicUsize::new(0);
-        let mut server =
-            TestServer { nodes: Vec::new(), store, config, clock, folder, connections, cluster: None };
+        let mut server = TestServer {
+            nodes: Vec::new(),
+            store,
+            config: Box::new(config),
+            clock,
+            folder,
+            connections,
+            cluster: None,
+        };
         server.start(nodes).await?;
         Ok(server)
     }
@@ -76,7 +83,8 @@ impl TestServer {
         let store: Arc<dyn Store> = self.store.clone();
         let metrics = Arc::new(Metrics::default());
         let node =
-            Node::build(self.config.clone(), self.folder.path(), store, self.clock, metrics, among).await;
+            Node::build(Config::clone(&self.config), self.folder.path(), store, self.clock, metrics, among)
+                .await;
         node.map_err(|error| format!("the server does not start: {error}"))
     }
 

@@ -21,12 +21,16 @@ OF_PARTS = {
 }
 OF_LONG_PARTS = {
     "packaging": ["debhelper", "lintian", "debootstrap", "gdb"],
-    "federation": ["postgresql-15", "iptables", "biboumi", "ngircd", "ldnsutils"],
+    "federation": ["postgresql-15", "iptables", "biboumi", "ngircd", "ldnsutils", "slapd", "coturn", "nginx-light", "chromium",
+                   "firefox-esr"],
 }
 # Where there are newer ones from elsewhere, Debian's would take their place.
 PROGRAMS = {
     "unit": {"java": "default-jre-headless", "mvn": "maven", "go": "golang"},
     "interop": {"npm": "npm", "profanity": "profanity-light", "go": "golang"},
+    "federation": {"npm": "npm"},
+    "packaging": {"npm": "npm"},
+    "docker": {"npm": "npm"},
     "monitoring": {"npm": "npm"},
     "chart": {"go": "golang"},
     "helm": {"go": "golang", "kubectl": "kubernetes-client"},

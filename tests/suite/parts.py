@@ -13,7 +13,7 @@ PARTS = {
     "lint": "format, licences, forbidden crates (Clippy has a say wherever something is compiled)",
     "unit": "tests in Rust: of single functions, of whole servers in one process, of every store and service",
     "interop": "clients that none of us wrote, against the real binary over TLS",
-    "federation": "other servers and components: Prosody, ejabberd, unbound, and peers that misbehave (needs root)",
+    "federation": "hosts with names: other servers, components, directories, push services, proxies, browsers (needs root)",
     "kill": "SIGKILL at random moments under load; every acknowledged message accounted for",
     "chaos": "real servers that are one cluster, in network namespaces: faults under load (needs root)",
     "upgrade": "the same with servers as they were released first: to today's, and back again (needs root)",
@@ -28,7 +28,7 @@ PARTS = {
 }
 LONG_ONLY = {"upgrade", "helm", "storms", "fuzz"}
 # What they need beside the programs: installed while the compiler works.
-TOOLS = {"unit": ["kafka", "s3"], "interop": ["python", "node", "s3"], "federation": ["python"], "chart": ["helm"],
+TOOLS = {"unit": ["kafka", "s3"], "interop": ["python", "node", "s3"], "federation": ["python", "node"], "chart": ["helm"],
          "helm": ["helm", "kubernetes"]}
 LONG = {"MEERKAT_OUTAGE_SECONDS": "60"}
 

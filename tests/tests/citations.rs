@@ -114,8 +114,8 @@ fn texts(endings: &[&str]) -> Vec<(String, String)> {
     texts
 }
 
-/// All files but those that are built, and those that another version wrote.
+/// All files but those that are built or fetched, and those that another version wrote.
 fn files() -> Vec<PathBuf> {
-    let left_out = ["target", ".git", "tests/compat"];
+    let left_out = ["target", ".git", "node_modules", "tests/compat"];
     files_below(root(), &|folder| left_out.iter().any(|name| folder.ends_with(name)))
 }

@@ -92,6 +92,12 @@ const RULES: &[Rule] = &[
         why: "rooms know the router and storage, and no socket",
     },
     Rule {
+        layer: "server/src/push",
+        except: &[],
+        never: &["crate::modules", "crate::plugins", "crate::c2s", "crate::streams", "crate::node"],
+        why: "push knows the router and storage, and no client's socket",
+    },
+    Rule {
         layer: "server/src/pubsub",
         except: &[],
         never: &[

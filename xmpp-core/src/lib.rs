@@ -5,6 +5,7 @@
 pub mod component;
 pub mod date;
 pub mod forms;
+pub mod framing;
 pub mod jid;
 pub mod ns;
 pub mod s2s;

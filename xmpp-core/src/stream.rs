@@ -19,6 +19,8 @@
 //!                 | <------------------' success
 //!                 v
 //!            ExpectBind <-> WaitBind, WaitResume ----> Established
+//!
+//!  SASL2:    proved -> [WaitHashes -> ExpectTask] -> WaitInline -> Established, or ExpectBind
 //! ```
 //!
 //! Every state can end in `Closed`.
@@ -29,20 +31,23 @@ mod core;
 pub(crate) mod features;
 pub(crate) mod header;
 mod login;
+mod sasl2;
 mod settings;
+mod upgrade;
 
 use std::sync::Arc;
 
 use crate::jid::{BareJid, Jid};
-use crate::sasl::{AuthError, Mechanism, Password, PasswordCheck, ScramSecret};
+use crate::sasl::{AuthError, Mechanism, Password, PasswordCheck, ScramHash, ScramSecret, TokenProof};
 use crate::sm::Resume;
 use crate::stanza::Stanza;
 use crate::stanza_error::{Condition, StanzaError};
 use crate::stream_error::{StreamCondition, StreamError};
-use crate::xml::Frame;
+use crate::xml::{Element, Frame};
 
 pub use crate::sasl::TlsInfo;
-pub use settings::{Announced, Fakes, Host, Hosts, Settings, StartTls};
+pub use sasl2::{Bind2, Inline, InlineSession, UserAgent};
+pub use settings::{Announced, Fakes, Host, Hosts, Sasl2, Settings, StartTls};
 
 use self::core::Core;
 
@@ -65,6 +70,14 @@ pub enum Action {
     CheckPassword(PasswordCheck),
     /// Ask whoever checks passwords of this account's domain, and tell `answer_checked`.
     VerifyPassword { account: BareJid, password: Password },
+    /// Find the device's token that this proves, and tell `answer_verified`.
+    VerifyToken { account: BareJid, agent: UserAgent, mechanism: Mechanism, proof: TokenProof },
+    /// Find the account that this token names, and tell `answer_verified`.
+    VerifyBearer { host: Arc<Host>, token: Password },
+    /// Tell `answer_hashes` those of which the account has keys.
+    StoredHashes { account: BareJid },
+    /// Do what the client has asked for with its login, and tell `answer_inline`.
+    Inline { account: BareJid, inline: Box<Inline> },
     /// A fact to count and to log.
     Authenticated { account: BareJid, mechanism: Mechanism },
     /// A fact to count and to log; `error.is_failed_login()` says whether limits count it.
@@ -92,7 +105,7 @@ pub struct Established {
     pub mechanism: Mechanism,
     /// The stream's `xml:lang`, to be stamped on stanzas without one (RFC 6120 section 8.1.5).
     pub lang: Option<String>,
-    /// A former session goes on; nothing was written, `<resumed/>` is the session's to say.
+    /// A former session goes on; unless `<success/>` had it, `<resumed/>` is the session's to say.
     pub resumed: bool,
 }
 
@@ -143,6 +156,9 @@ enum State {
     ExpectSaslReply(login::Attempt),
     WaitSecret(login::Attempt),
     WaitCheck(login::Attempt),
+    WaitHashes(sasl2::Proved),
+    ExpectTask(upgrade::ExpectTask),
+    WaitInline(sasl2::Proved),
     ExpectBind(bind::ExpectBind),
     WaitBind(bind::WaitBind),
     WaitResume(bind::ExpectBind),
@@ -160,6 +176,11 @@ impl Negotiation {
         Negotiation { core: Core::new(settings, tls, chance), state }
     }
 
+    /// Somebody is invited: registration is announced, without which clients do not show their token.
+    pub fn expect_invited(&mut self) {
+        self.core.expects_invited = true;
+    }
+
     /// Can a frame be handled now? Not while an answer is awaited, nor when it is over.
     pub fn wants_frame(&self) -> bool {
         match self.state {
@@ -167,11 +188,14 @@ impl Negotiation {
             | State::ExpectTls(_)
             | State::ExpectAuth(_)
             | State::ExpectSaslReply(_)
+            | State::ExpectTask(_)
             | State::ExpectBind(_) => true,
             State::WaitTls
             | State::WaitRegister(_)
             | State::WaitSecret(_)
             | State::WaitCheck(_)
+            | State::WaitHashes(_)
+            | State::WaitInline(_)
             | State::WaitBind(_)
             | State::WaitResume(_)
             | State::Established
@@ -199,6 +223,7 @@ impl Negotiation {
             State::ExpectTls(state) => state.frame(frame, core),
             State::ExpectAuth(state) => state.frame(frame, core),
             State::ExpectSaslReply(state) => state.frame(frame, core),
+            State::ExpectTask(state) => state.frame(frame, core, chance),
             State::ExpectBind(state) => state.frame(frame, core, chance),
             // A driver that does not ask `wants_frame`.
             _ => Err(StreamCondition::InternalServerError.into()),
@@ -255,6 +280,33 @@ impl Negotiation {
     pub fn answer_checked(&mut self, verdict: Verdict) {
         self.advance(|state, core| match state {
             State::WaitCheck(attempt) => attempt.checked(verdict, core),
+            state => Ok(state),
+        });
+    }
+
+    /// Answers `Action::VerifyToken` and `Action::VerifyBearer`: the account, and the server's own proof if it has one.
+    pub fn answer_verified(&mut self, result: Result<(BareJid, Vec<u8>), AuthError>) {
+        self.advance(|state, core| match state {
+            State::WaitCheck(attempt) => attempt.verified(result, core),
+            state => Ok(state),
+        });
+    }
+
+    /// Answers `Action::StoredHashes`.
+    pub fn answer_hashes(&mut self, stored: &[ScramHash]) {
+        self.advance(|state, core| match state {
+            State::WaitHashes(mut proved) => {
+                proved.inline.upgrades.retain(|hash| !stored.contains(hash));
+                Ok(proved.next_task(core))
+            }
+            state => Ok(state),
+        });
+    }
+
+    /// Answers `Action::Inline`. The results become children of `<success/>`.
+    pub fn answer_inline(&mut self, session: InlineSession, results: Vec<Element>) {
+        self.advance(|state, core| match state {
+            State::WaitInline(proved) => Ok(proved.succeed(session, results, core)),
             state => Ok(state),
         });
     }

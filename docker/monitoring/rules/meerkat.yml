@@ -112,3 +112,9 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: {{ $value | humanize }} events were thrown away"
           runbook_url: https://github.com/meerkat-im/meerkat/blob/main/docs/runbooks.md#eventsdropped
+      - alert: PushRefused
+        expr: sum by (namespace, job) (increase(meerkat_push_wake_ups_total{result="refused"}[10m])) > 20
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }}: push services refuse wake-ups"
+          runbook_url: https://github.com/meerkat-im/meerkat/blob/main/docs/runbooks.md#pushrefused

@@ -58,6 +58,11 @@
 - { name: MEERKAT__MODULES__UPLOAD__ENABLED, value: "false" }
 {{- end }}{{ end }}
 {{- if .Values.ingress.enabled }}
-- { name: MEERKAT__MODULES__UPLOAD__BASE_URL, value: {{ printf "https://%s" (first .Values.ingress.hosts) | quote }} }
+{{- $url := printf "https://%s" (first .Values.ingress.hosts) }}
+- { name: MEERKAT__MODULES__UPLOAD__BASE_URL, value: {{ quote $url }} }
+- { name: MEERKAT__GENERAL__HTTP_URL, value: {{ quote $url }} }
+{{- with .Values.ingress.trustedProxies }}
+- { name: MEERKAT__LISTEN__HTTP__0__TRUSTED_PROXIES, value: {{ join "," . | quote }} }
+{{- end }}
 {{- end }}
 {{- end }}

@@ -9,6 +9,7 @@ use xmpp_core::{BareJid, Jid};
 use super::preferences::Preferences;
 use super::{AccountInfo, Contact, Contacts};
 use crate::config::Archiving;
+use crate::storage::push::PushDevice;
 use crate::storage::{AccountNumber, RosterVersion, Subscription};
 
 #[derive(Serialize, Deserialize)]
@@ -33,6 +34,8 @@ struct Account {
     archiving: Option<String>,
     always: Vec<Jid>,
     never: Vec<Jid>,
+    /// A record of a release without push lacks it, and is not understood: the store is read.
+    push: Box<[PushDevice]>,
 }
 
 pub fn write(jid: &BareJid, info: Option<&AccountInfo>) -> Bytes {
@@ -51,6 +54,7 @@ pub fn write(jid: &BareJid, info: Option<&AccountInfo>) -> Bytes {
             archiving: archiving.map(|archiving| archiving.as_str().to_owned()),
             always: always.to_vec(),
             never: never.to_vec(),
+            push: info.push.clone(),
         }
     });
     let record = Record { account };
@@ -79,6 +83,7 @@ pub fn read(jid: &BareJid, record: &[u8]) -> Option<Option<AccountInfo>> {
         banned: account.banned,
         blocked: account.blocked.into(),
         archive: Preferences::of_parts(archiving, account.always, account.never),
+        push: account.push,
         requests,
         roster: account.roster,
         contacts: Contacts::new(contacts.collect()),

@@ -20,10 +20,13 @@ const REQUEST_TIME: Duration = Duration::from_secs(60);
 const ANSWER_TIME: Duration = Duration::from_secs(600);
 /// Lines are gathered up to this size before they are written.
 const GATHERED_BYTES: usize = 16 * 1024;
+/// A list that is kept in memory ends at this size.
+const IN_MEMORY_BYTES: usize = 128 * 1024;
 
 /// Where a command's answer goes while it runs.
 pub struct Output {
-    stream: OwnedWriteHalf,
+    /// `None`: all is gathered, for one stanza.
+    stream: Option<OwnedWriteHalf>,
     gathered: Vec<u8>,
     items: u64,
 }
@@ -96,7 +99,16 @@ fn parse(line: &[u8]) -> Result<Request, Refusal> {
 
 impl Output {
     fn new(stream: OwnedWriteHalf) -> Output {
-        Output { stream, gathered: Vec::new(), items: 0 }
+        Output { stream: Some(stream), ..Output::in_memory() }
+    }
+
+    pub(super) fn in_memory() -> Output {
+        Output { stream: None, gathered: Vec::new(), items: 0 }
+    }
+
+    pub(super) fn into_items(self) -> Vec<Value> {
+        let lines = serde_json::Deserializer::from_slice(&self.gathered).into_iter();
+        lines.filter_map(|line| if let Ok(Line::Item(item)) = line { Some(item) } else { None }).collect()
     }
 
     /// One item of a list. Fails when nobody reads any more; then the command has no further use.
@@ -104,6 +116,9 @@ impl Output {
         let gone = |_| Refusal::new(Code::Unavailable, "nobody reads the answer");
         let item =
             serde_json::to_value(item).map_err(|error| Refusal::new(Code::Unavailable, error.to_string()))?;
+        if self.stream.is_none() && self.gathered.len() >= IN_MEMORY_BYTES {
+            return Err(Refusal::new(Code::Limit, "the list goes on; meerkatctl prints all of it"));
+        }
         self.items += 1;
         self.line(&Line::Item(item));
         if self.gathered.len() >= GATHERED_BYTES { self.flush().await.map_err(gone) } else { Ok(()) }
@@ -127,9 +142,10 @@ impl Output {
     }
 
     async fn flush(&mut self) -> io::Result<()> {
+        let Some(stream) = &mut self.stream else { return Ok(()) };
         let gathered = std::mem::take(&mut self.gathered);
         for part in gathered.chunks(GATHERED_BYTES) {
-            match timeout(ANSWER_TIME, self.stream.write_all(part)).await {
+            match timeout(ANSWER_TIME, stream.write_all(part)).await {
                 Ok(written) => written?,
                 Err(_) => return Err(io::ErrorKind::TimedOut.into()),
             }

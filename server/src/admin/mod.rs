@@ -6,12 +6,15 @@
 //! The other side is `ctl`.
 
 pub mod account;
+mod ad_hoc;
 pub mod cluster;
 pub mod cold;
 mod connection;
+pub mod device;
 pub mod domain;
 pub mod events;
 pub mod export;
+pub mod invite;
 pub mod mam;
 pub mod muc;
 pub mod password;
@@ -22,6 +25,7 @@ mod reload;
 pub mod roster;
 pub mod s2s;
 pub mod server;
+mod service_administration;
 pub mod session;
 pub mod socket;
 pub mod stanza;
@@ -58,6 +62,12 @@ pub enum Command {
     /// Sessions: list, count, end
     #[command(subcommand)]
     Session(session::SessionCommand),
+    /// Devices of an account: list, revoke
+    #[command(subcommand)]
+    Device(device::DeviceCommand),
+    /// Invitations to make an account: create, list, revoke
+    #[command(subcommand)]
+    Invite(invite::InviteCommand),
     /// Contacts of an account: list, add, delete
     #[command(subcommand)]
     Roster(roster::RosterCommand),
@@ -118,7 +128,14 @@ impl Admin {
         config_option: Option<PathBuf>,
         data_option: Option<PathBuf>,
     ) -> Arc<Admin> {
-        Arc::new(Admin { node, logging, listening, config_option, data_option })
+        let admin = Arc::new(Admin { node, logging, listening, config_option, data_option });
+        let _ = admin
+            .node
+            .router
+            .modules()
+            .operator_commands
+            .set(Arc::new(ad_hoc::OperatorCommands(Arc::downgrade(&admin))));
+        admin
     }
 
     /// Answers on the control socket until it is dropped.
@@ -152,6 +169,8 @@ impl Command {
         match self {
             Command::Account(command) => command.run(admin, output).await,
             Command::Session(command) => command.run(admin, output).await,
+            Command::Device(command) => command.run(admin, output).await,
+            Command::Invite(command) => command.run(admin, output).await,
             Command::Roster(command) => command.run(admin, output).await,
             Command::Mam(command) => command.run(admin, output).await,
             Command::Muc(command) => command.run(admin, output).await,

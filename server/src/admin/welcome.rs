@@ -25,6 +25,11 @@ pub fn welcome(node: &Node, listening: &Listening, socket: &Path) -> String {
     if !listening.http.is_empty() {
         let urls: Vec<String> = listening.http.iter().map(|(address, tls)| url(address, *tls)).collect();
         let _ = writeln!(text, "  HTTP      {}", urls.join(", "));
+        if let Some(url) =
+            urls.iter().max().filter(|_| crate::http::web_client_folder(&node.config()).is_some())
+        {
+            let _ = writeln!(text, "  browsers  {url}");
+        }
     }
     for address in &listening.metrics {
         let _ = writeln!(text, "  metrics   http://{}/metrics, /healthz, /readyz", reached(address));

@@ -93,16 +93,15 @@ pub fn put_results(
 }
 
 /// Section 5: the first and the last message.
-async fn metadata(source: &Source, router: &Router) -> Result<Element, StanzaError> {
+pub async fn metadata(source: &Source, router: &Router) -> Result<Element, StanzaError> {
     let mut metadata = Element::new("metadata", ns::MAM);
     for (name, end) in [("start", End::Oldest), ("end", End::Newest)] {
         let filter = Filter::default();
         let page = router.store.archived(source.number, &filter, end, 1).await;
-        for message in page.map_err(|error| stanza_error(&error))? {
-            let id = router.stanza_ids.encode(source.number, message.id);
-            let edge = Element::new(name, ns::MAM).attr("id", id);
-            metadata.push(edge.attr("timestamp", date::format_utc(message.time)));
-        }
+        let Some(message) = page.map_err(|error| stanza_error(&error))?.pop() else { break };
+        let id = router.stanza_ids.encode(source.number, message.id);
+        let edge = Element::new(name, ns::MAM).attr("id", id);
+        metadata.push(edge.attr("timestamp", date::format_utc(message.time)));
     }
     Ok(metadata)
 }

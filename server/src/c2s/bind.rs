@@ -16,7 +16,7 @@ use crate::session::{ClientConnection, End, MailboxBounds, Session};
 use crate::telemetry::bound::Bound as Limit;
 
 /// How long a bind waits for the session it replaces (delivery: session-end).
-const PREDECESSOR: Duration = Duration::from_millis(300);
+pub const PREDECESSOR: Duration = Duration::from_millis(300);
 
 /// In a task of its own: what the table is asked for comes to its end, whatever becomes of the connection.
 pub async fn bind(
@@ -132,9 +132,10 @@ fn address(
     policy: Conflict,
     entries: &AccountSessions,
 ) -> Result<Jid, StanzaError> {
-    let taken = entries.iter().any(|e| e.jid == wanted);
+    // The server gives a device the same address each time, and means to replace its former session.
+    let taken = !by_server && entries.iter().any(|e| e.jid == wanted);
     match policy {
-        Conflict::Refuse if taken && !by_server => Err(StanzaError::new(Condition::Conflict)),
+        Conflict::Refuse if taken => Err(StanzaError::new(Condition::Conflict)),
         Conflict::Rename if taken => {
             wanted.with_resource(&random_id()).map_err(|_| StanzaError::new(Condition::BadRequest))
         }

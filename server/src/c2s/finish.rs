@@ -12,6 +12,8 @@ use super::resume::tell_end;
 use super::task::{Asked, Task};
 use crate::session::{Delivery, End, Full};
 use crate::streams::buffers;
+use crate::streams::socket::Socket;
+use crate::streams::websocket::WebSocket;
 use crate::telemetry::bound::Bound;
 use crate::telemetry::labels::SessionState;
 
@@ -22,6 +24,15 @@ impl Task {
     /// When the task must look up although nobody woke it: the end of a hibernating session, or the next question to an
     /// idle client.
     pub(super) fn deadline(&self) -> Instant {
+        let own = self.session_deadline();
+        self.websocket().map_or(own, |web| web.next_ping().min(own))
+    }
+
+    fn websocket(&self) -> Option<&WebSocket> {
+        if let Socket::WebSocket(web) = &*self.connection.as_ref()?.socket { Some(web) } else { None }
+    }
+
+    fn session_deadline(&self) -> Instant {
         if let Some(end) = self.transfer_out.as_ref().map(|leaving| leaving.until).or(self.hibernates_until) {
             return end;
         }
@@ -33,6 +44,7 @@ impl Task {
     }
 
     pub(super) fn deadline_passed(&mut self) {
+        self.websocket().inspect(|web| web.ping_if_due());
         if let Some(leaving) = &self.transfer_out {
             if leaving.until <= Instant::now() {
                 self.session.end(End::Lost);
@@ -109,7 +121,7 @@ impl Task {
             // RFC 6120 section 4.4: what was on its way is flushed before the stream closes. Who removed its own
             // account is to read the answer.
             self.flushing = true;
-            self.inactive = false;
+            self.session.control.set_inactive(false);
             while !self.is_blocked()
                 && let Some(delivery) = self.next_delivery()
             {

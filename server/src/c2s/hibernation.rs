@@ -56,6 +56,7 @@ impl Task {
                 self.set_hibernating(true);
                 self.hibernates_until = Some(Instant::now() + resume);
                 self.hibernated = Some((self.router.now(), u64::MAX));
+                self.router.modules().session.iter().for_each(|(_, hook)| hook.on_hibernate(&self.session));
             }
             None => drop(self.session.end(End::Lost)),
         }
@@ -86,7 +87,7 @@ impl Task {
         self.hibernated = Some((self.hibernated.map_or(now, |(from, _)| from), now));
         self.asked = None;
         // XEP-0352 section 5: a resumed client is active.
-        self.inactive = false;
+        self.session.control.set_inactive(false);
         self.flushing = true;
         self.due.clear();
         self.set_hibernating(false);
@@ -98,7 +99,7 @@ impl Task {
             .session
             .iter()
             .for_each(|(_, hook)| hook.on_resume(&self.session, &self.router));
-        sm::write_resumed(&previd, self.session.inbound.handled(), &mut self.due);
+        previd.inspect(|previd| sm::write_resumed(previd, self.session.inbound.handled(), &mut self.due));
         let Some(unacknowledged) = &self.unacknowledged else { return };
         let mut again = Vec::new();
         for delivery in unacknowledged.queue.iter() {

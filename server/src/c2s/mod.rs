@@ -8,6 +8,7 @@
 //! ```
 
 mod bind;
+pub mod bosh;
 mod finish;
 mod hibernation;
 mod negotiation;
@@ -18,6 +19,7 @@ mod settings;
 mod task;
 mod transfer_in;
 mod transfer_out;
+mod web;
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -27,7 +29,9 @@ use tokio::sync::watch;
 use tokio::time::Instant;
 
 use crate::config::{Config, TlsMode};
+use crate::devices::Devices;
 use crate::directory::Directory;
+use crate::invites::Invites;
 use crate::passwords::Passwords;
 use crate::router::Router;
 use crate::storage::Fut;
@@ -39,6 +43,7 @@ use crate::telemetry::bound::Bound;
 use crate::tls::{AcceptError, Tls};
 use negotiation::Negotiator;
 use settings::Settings;
+pub use web::WebPeer;
 
 /// What every client connection needs.
 pub struct C2s {
@@ -48,6 +53,9 @@ pub struct C2s {
     pub passwords: Arc<Passwords>,
     /// Makes keys that an account lacks while its password is at hand.
     directory: Arc<Directory>,
+    pub devices: Arc<Devices>,
+    pub invites: Arc<Invites>,
+    bosh: bosh::BoshSessions,
     /// What streams and sessions are told, made of the configuration.
     settings: ArcSwap<Settings>,
     timed_out: resume::TimedOut,
@@ -62,7 +70,7 @@ impl C2s {
         router: Arc<Router>,
         tls: Arc<Tls>,
         admission: Arc<Admission>,
-        directory: Arc<Directory>,
+        (directory, devices, invites): (Arc<Directory>, Arc<Devices>, Arc<Invites>),
         config: Arc<Config>,
         fake_key: [u8; 32],
         stopping: watch::Receiver<bool>,
@@ -75,6 +83,9 @@ impl C2s {
             admission,
             passwords,
             directory,
+            devices,
+            invites,
+            bosh: Default::default(),
             settings,
             timed_out,
             fake_key,

@@ -1,17 +1,20 @@
 //! Drives a client's stream from its first byte to its session: bytes in, actions out, answers from
 //! the store (the states themselves are `xmpp_core::stream`).
 
+mod inline;
+mod login;
+
 use std::io::ErrorKind;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::time::Instant;
-use xmpp_core::sasl::{AuthError, Mechanism, Password, PasswordCheck, ScramHash, ScramSecret, TlsInfo};
+use xmpp_core::sasl::{AuthError, TlsInfo};
 use xmpp_core::sm::Resume;
-use xmpp_core::stream::{Action, Established, Lookup, Negotiation, Verdict};
+use xmpp_core::stream::{Action, Established, Negotiation, Verdict};
 use xmpp_core::xml::{Frame, Scanner};
-use xmpp_core::{BareJid, Condition, Jid, StreamCondition, StreamError, Type};
+use xmpp_core::{BareJid, Condition, Jid, StanzaError, StreamCondition, StreamError, Type};
 
 use super::bind::{Bound, bind};
 use super::reader::Reader;
@@ -19,15 +22,15 @@ use super::settings::Settings;
 use super::task::{Connection, Task};
 use super::{C2s, resume};
 use crate::config::TlsMode;
-use crate::passwords::Busy;
 use crate::random::random_bytes;
+use crate::router::hooks::RegistrationState;
 use crate::session::{ClientConnection, Session};
 use crate::streams::admission::Permit;
 use crate::streams::bucket::Bucket;
 use crate::streams::buffers;
 use crate::streams::socket::Socket;
 use crate::telemetry::bound::Bound as Limit;
-use crate::telemetry::labels::Login;
+use login::LoginState;
 
 pub struct Negotiator {
     c2s: Arc<C2s>,
@@ -37,11 +40,12 @@ pub struct Negotiator {
     negotiation: Negotiation,
     peer: SocketAddr,
     permit: Option<Permit>,
-    mechanism: Option<Mechanism>,
-    /// What the client has shown by PLAIN, and that was right.
-    password: Option<Password>,
-    /// The login under way is refused because of those that failed before it.
-    limited: bool,
+    login: LoginState,
+    registration: RegistrationState,
+    /// Here, or at a trusted proxy.
+    is_encrypted: bool,
+    /// Answers are written when nothing more is to be read: requests that came together cost one write.
+    unsent: Vec<u8>,
     /// Where the stream goes, as its header says: the certificate follows from it.
     to: Option<String>,
     /// Bytes that came so far.
@@ -54,8 +58,8 @@ pub struct Negotiator {
 
 /// What the negotiation came to.
 enum Outcome {
-    Bound(Bound),
-    Resumed { session: Arc<Session>, previd: String, h: u32 },
+    Bound { bound: Bound, is_managed: bool },
+    Resumed { session: Arc<Session>, previd: Option<String>, h: u32 },
 }
 
 /// Is there more to do?
@@ -77,8 +81,16 @@ impl Negotiator {
         mode: TlsMode,
         permit: Option<Permit>,
     ) -> Negotiator {
-        let negotiation = Negotiation::new(settings.stream(mode), tls, &mut random_bytes);
-        let scanner = Scanner::new(settings.limits);
+        let is_encrypted = tls.is_some();
+        let mut negotiation = Negotiation::new(settings.stream(mode), tls, &mut random_bytes);
+        if c2s.invites.expects_somebody(c2s.router.now()) {
+            negotiation.expect_invited();
+        }
+        let scanner = if socket.is_of_page() {
+            Scanner::framed(settings.limits)
+        } else {
+            Scanner::new(settings.limits)
+        };
         Negotiator {
             c2s,
             settings,
@@ -87,9 +99,10 @@ impl Negotiator {
             negotiation,
             peer,
             permit,
-            mechanism: None,
-            password: None,
-            limited: false,
+            login: LoginState::default(),
+            registration: RegistrationState::default(),
+            is_encrypted,
+            unsent: Vec::new(),
             to: None,
             received: 0,
             has_registered: false,
@@ -151,11 +164,22 @@ impl Negotiator {
                         }
                         self.negotiation.handle_frame(frame, &mut random_bytes);
                     }
-                    Ok(None) => self.feed().await,
+                    Ok(None) => {
+                        if self.flush().await == Progress::Over {
+                            return true;
+                        }
+                        self.feed().await
+                    }
                     Err(error) => self.negotiation.handle_error(error),
                 },
             }
         }
+    }
+
+    async fn flush(&mut self) -> Progress {
+        let bytes = std::mem::take(&mut self.unsent);
+        self.c2s.router.metrics.bytes_out(bytes.len());
+        if self.socket.write_all(&bytes).await.is_ok() { Progress::Going } else { Progress::Over }
     }
 
     async fn feed(&mut self) {
@@ -188,12 +212,7 @@ impl Negotiator {
     async fn act(&mut self) -> Progress {
         let Some(action) = self.negotiation.poll_action() else { return Progress::Hungry };
         match action {
-            Action::Send(bytes) => {
-                self.c2s.router.metrics.bytes_out(bytes.len());
-                if self.socket.write_all(&bytes).await.is_err() {
-                    return Progress::Over;
-                }
-            }
+            Action::Send(bytes) => self.unsent.extend(bytes),
             Action::StartTls { proceed } => return self.start_tls(proceed).await,
             Action::NewStream => self.scanner.reset(),
             Action::Secret { account, mechanism } => {
@@ -202,19 +221,36 @@ impl Negotiator {
             }
             Action::CheckPassword(check) => self.check_password(check).await,
             Action::VerifyPassword { account, password } => {
-                let verdict = self.verify(&account, &password).await;
-                self.negotiation.answer_checked(verdict);
+                let verified = Box::pin(self.verify(&account, &password)).await;
+                self.negotiation.answer_checked(verified.map_or_else(Verdict::Refused, |_| Verdict::Right));
             }
+            Action::VerifyBearer { host, token } => {
+                let verified = match BareJid::new(None, &host.name) {
+                    Ok(domain) => Box::pin(self.verify(&domain, &token)).await,
+                    Err(_) => Err(AuthError::Unavailable),
+                };
+                self.negotiation.answer_verified(verified.map(|account| (account, Vec::new())));
+            }
+            Action::VerifyToken { account, agent, mechanism, proof } => {
+                let verified = Box::pin(self.verify_token(account, &agent, mechanism, &proof)).await;
+                self.negotiation.answer_verified(verified);
+            }
+            Action::StoredHashes { .. } => self.negotiation.answer_hashes(&self.login.hashes),
+            Action::Inline { account, inline } => Box::pin(self.inline(&account, inline)).await,
             Action::Authenticated { account, mechanism } => self.authenticated(&account, mechanism).await,
             Action::AuthFailed { account, mechanism, error } => {
                 self.failed(account, mechanism, error).await;
             }
             Action::Register { host, request } => {
                 let router = self.c2s.router.clone();
-                match router.answer_before_login(&request, &host.name, self.peer.ip()).await {
+                match router
+                    .answer_before_login(&request, &host.name, self.peer.ip(), &mut self.registration)
+                    .await
+                {
                     Some(reply) => {
                         self.has_registered = request.type_ == Type::Set && !reply.is_error();
                         self.negotiation.answer_register(&reply);
+                        return self.flush().await;
                     }
                     None => self.negotiation.handle_error(StreamCondition::NotAuthorized.into()),
                 }
@@ -222,10 +258,15 @@ impl Negotiator {
             Action::Bind { jid, by_server } => self.bind(jid, by_server).await,
             Action::Resume { account, resume } => self.resume(&account, resume).await,
             Action::Established(established) => {
-                self.established(established);
+                if self.flush().await == Progress::Going {
+                    self.established(established);
+                }
                 return Progress::Over;
             }
-            Action::Close => return Progress::Over,
+            Action::Close => {
+                self.flush().await;
+                return Progress::Over;
+            }
         }
         Progress::Going
     }
@@ -236,8 +277,8 @@ impl Negotiator {
             self.negotiation.handle_injection();
             return Progress::Going;
         }
-        self.c2s.router.metrics.bytes_out(proceed.len());
-        if self.socket.write_all(proceed).await.is_err() {
+        self.unsent.extend(proceed);
+        if self.flush().await == Progress::Over {
             return Progress::Over;
         }
         let limits = self.settings.limits;
@@ -250,6 +291,7 @@ impl Negotiator {
         match self.c2s.tls.accept(stream, self.to.as_deref(), false, within).await {
             Ok(accepted) => {
                 self.socket = Arc::new(Socket::tls(accepted.socket, accepted.connection));
+                self.is_encrypted = true;
                 self.negotiation.tls_established(accepted.info);
                 Progress::Going
             }
@@ -260,106 +302,29 @@ impl Negotiator {
         }
     }
 
-    /// Whether a login may be looked at, after those that failed.
-    async fn may_log_in(&mut self, account: &BareJid) -> bool {
-        let allowed = self.c2s.admission.may_log_in(self.peer.ip(), account).await;
-        self.limited = allowed.is_err();
-        allowed.map_err(|bound| self.c2s.router.metrics.refused(bound)).is_ok()
-    }
-
-    async fn verify(&mut self, account: &BareJid, password: &Password) -> Verdict {
-        if !self.may_log_in(account).await {
-            return Verdict::Unavailable;
-        }
-        match self.c2s.router.store.verify(account, password.as_str()).await {
-            Ok(true) => Verdict::Right,
-            Ok(false) => Verdict::Wrong,
-            Err(_) => Verdict::Unavailable,
-        }
-    }
-
-    async fn secret(&mut self, account: &BareJid, mechanism: Mechanism) -> Lookup {
-        if !self.may_log_in(account).await {
-            return Lookup::Unavailable;
-        }
-        // Nothing else is asked of the store: a second question about an account that is there would take its time.
-        let (secrets, banned) = match self.c2s.router.store.secrets(account).await {
-            Ok(Some(secrets)) => (secrets.by_hash, secrets.banned),
-            Ok(None) => return Lookup::Missing,
-            Err(_) => return Lookup::Unavailable,
-        };
-        match (secret_for(mechanism, secrets), banned) {
-            (None, _) => {
-                tracing::debug!(jid = %account, mechanism = mechanism.name(), "an account has no keys for a mechanism");
-                Lookup::Missing
-            }
-            (Some(secret), true) => Lookup::Refused { secret, error: AuthError::AccountDisabled },
-            (Some(secret), false) => Lookup::Found(secret),
-        }
-    }
-
-    /// Milliseconds of hashing, off the reactor's threads.
-    async fn check_password(&mut self, check: PasswordCheck) {
-        let verdict = match self.c2s.passwords.run(move || (check.run(), check)).await {
-            Ok((true, check)) => {
-                self.password = Some(check.into_password());
-                Verdict::Right
-            }
-            Ok((false, _)) => Verdict::Wrong,
-            Err(Busy) => {
-                self.c2s.router.metrics.refused(Limit::HashingQueue);
-                Verdict::Unavailable
-            }
-        };
-        self.negotiation.answer_checked(verdict);
-    }
-
-    async fn authenticated(&mut self, account: &BareJid, mechanism: Mechanism) {
-        self.mechanism = Some(mechanism);
-        if let Some(password) = self.password.take() {
-            // On the heap: other logins need no room for it.
-            let completed = Box::pin(self.c2s.directory.complete_secrets(account, password.as_str())).await;
-            if let Err(error) = completed {
-                // The account goes on with the keys that it has, and the next login tries again.
-                tracing::debug!(jid = %account, %error, "an account did not get the keys that it lacks");
-            }
-        }
-        self.c2s.admission.logged_in(self.peer.ip(), account).await;
-        self.count(mechanism, Login::Success);
-    }
-
-    async fn failed(&mut self, account: Option<BareJid>, mechanism: Option<Mechanism>, error: AuthError) {
-        tracing::info!(peer = %self.peer, ?account, ?mechanism, ?error, "a login failed");
-        self.password = None;
-        let result = if std::mem::take(&mut self.limited) { Login::Limited } else { outcome(error) };
-        if let Some(mechanism) = mechanism {
-            self.count(mechanism, result);
-        }
-        if error.is_failed_login() {
-            self.c2s.admission.failed_login(self.peer.ip(), account.as_ref()).await;
-        }
-    }
-
-    fn count(&self, mechanism: Mechanism, result: Login) {
-        if let Ok(mechanism) = mechanism.name().parse() {
-            self.c2s.router.metrics.login(mechanism, result);
-        }
-    }
-
     fn peer(&self) -> ClientConnection {
         ClientConnection {
             address: self.peer,
-            encrypted: self.socket.is_encrypted(),
-            mechanism: self.mechanism.map_or("", |m| m.name()),
+            encrypted: self.is_encrypted,
+            mechanism: self.login.mechanism.map_or("", |m| m.name()),
         }
     }
 
     async fn bind(&mut self, jid: Jid, by_server: bool) {
         let (router, config) = (self.c2s.router.clone(), self.settings.config.clone());
-        match bind(router, config, jid, by_server, self.peer()).await {
+        let marked = self.login.revocable.as_ref().and_then(|mark| {
+            jid.with_resource(&format!("{}/{mark}", jid.resource()?))
+                .or_else(|_| jid.with_resource(mark))
+                .ok()
+        });
+        let by_server = by_server || marked.is_some();
+        match bind(router, config, marked.unwrap_or(jid), by_server, self.peer()).await {
+            Ok(bound) if Box::pin(self.is_revoked(&bound.session.jid, bound.session.account)).await => self
+                .negotiation
+                .bind_refused(&StanzaError::not_allowed().with_text("this device's token holds no more")),
             Ok(bound) => {
                 self.negotiation.bound(&bound.session.jid);
-                self.outcome = Some(Outcome::Bound(bound));
+                self.outcome = Some(Outcome::Bound { bound, is_managed: false });
             }
             Err(error) => {
                 self.c2s.router.metrics.stanza_error(error.condition);
@@ -372,7 +337,7 @@ impl Negotiator {
         match resume::find(&self.c2s, &self.settings, account, &resume, self.peer()).await {
             Ok(session) => {
                 self.negotiation.resumed();
-                self.outcome = Some(Outcome::Resumed { session, previd: resume.previd, h: resume.h });
+                self.outcome = Some(Outcome::Resumed { session, previd: Some(resume.previd), h: resume.h });
             }
             Err(h) => self.negotiation.resume_failed(Condition::ItemNotFound, h),
         }
@@ -383,9 +348,9 @@ impl Negotiator {
         let Some(outcome) = self.outcome.take() else { return };
         self.handed_over = true;
         let generation = resume::next_generation();
-        let managed = matches!(outcome, Outcome::Resumed { .. });
+        let managed = matches!(outcome, Outcome::Resumed { .. } | Outcome::Bound { is_managed: true, .. });
         let session = match outcome {
-            Outcome::Bound(bound) => {
+            Outcome::Bound { bound, .. } => {
                 let session = bound.for_its_task();
                 let connection = Connection { socket: self.socket.clone(), generation };
                 let settings = self.settings.task.clone();
@@ -403,8 +368,8 @@ impl Negotiator {
             jid = %session.jid,
             peer = %self.peer,
             mechanism = established.mechanism.name(),
-            encrypted = self.socket.is_encrypted(),
-            resumed = managed,
+            encrypted = self.is_encrypted,
+            resumed = established.resumed,
             "session connected"
         );
         session.heard(self.c2s.router.now());
@@ -422,26 +387,5 @@ impl Negotiator {
             _permit: self.permit.take(),
         };
         tokio::spawn(Box::new(reader).run());
-    }
-}
-
-/// The secret by which a mechanism is checked. Any serves PLAIN; best the one that a fake would have (settings.rs), since
-/// others take another time.
-fn secret_for(mechanism: Mechanism, mut secrets: Vec<ScramSecret>) -> Option<ScramSecret> {
-    let hash = mechanism.hash().unwrap_or(ScramHash::Sha256);
-    match secrets.iter().position(|secret| secret.hash == hash) {
-        Some(at) => Some(secrets.swap_remove(at)),
-        None if mechanism == Mechanism::Plain => secrets.pop(),
-        None => None,
-    }
-}
-
-fn outcome(error: AuthError) -> Login {
-    match error {
-        AuthError::Aborted => Login::Aborted,
-        AuthError::AccountDisabled | AuthError::CredentialsExpired => Login::Disabled,
-        AuthError::Unavailable => Login::Temporary,
-        error if error.is_failed_login() => Login::NotAuthorized,
-        _ => Login::Malformed,
     }
 }

@@ -9,7 +9,6 @@ use xmpp_core::xml::{Fault, Frame, Malformed, Scanner};
 use xmpp_core::{Condition, Element, Stanza, StanzaError, StreamCondition, StreamError, ns, sm};
 
 use crate::router::{Handled, Router};
-use crate::session::control::Enable;
 use crate::session::{Delivery, End, Session};
 use crate::streams::admission::Permit;
 use crate::streams::bucket::Bucket;
@@ -151,8 +150,13 @@ impl Reader {
 
     async fn stanza(&mut self, mut stanza: Stanza) -> Result<(), StreamError> {
         self.router.metrics.stanza_in(stanza.kind);
-        // RFC 6120 section 8.1.2.1: a client speaks for nobody else.
-        let own = |from: &xmpp_core::Jid| *from == self.session.jid || *from == self.session.jid.to_bare();
+        // RFC 6120 section 8.1.2.1: a client speaks for nobody else. Converse.js resumes its session after a reload, and
+        // has made up a new resource by then.
+        let own = |from: &xmpp_core::Jid| {
+            *from == self.session.jid
+                || (from.bare_str() == self.session.jid.bare_str()
+                    && (from.is_bare() || self.scanner.is_framed()))
+        };
         if stanza.from.as_ref().is_some_and(|from| !own(from)) {
             return Err(StreamError::new(StreamCondition::InvalidFrom));
         }
@@ -242,16 +246,13 @@ impl Reader {
         }
         self.session.inbound.until_empty().await;
         self.managed = true;
-        self.session.inbound.start_counting();
-        let wanted = sm::Enable::parse(element);
-        let resume_seconds = match (wanted.resume, self.settings.resume_seconds) {
-            (true, Some(most)) => Some(wanted.max.map_or(most, |max| max.min(most))),
-            _ => None,
-        };
-        let answer = super::resume::enabled(&self.router, &self.session, resume_seconds);
-        self.session
-            .control
-            .signal(&self.session, |said| said.enable = Some(Enable { answer, resume_seconds }));
+        let enable = super::resume::enable(
+            &self.router,
+            &self.session,
+            sm::Enable::parse(element),
+            self.settings.resume_seconds,
+        );
+        self.session.control.signal(&self.session, |said| said.enable = Some(enable));
         Ok(())
     }
 

@@ -15,7 +15,7 @@ use super::settings::Settings;
 use super::{C2s, transfer_in};
 use crate::random::random_bytes;
 use crate::router::Router;
-use crate::session::control::Attach;
+use crate::session::control::{Attach, Enable};
 use crate::session::{ClientConnection, Session};
 use crate::streams::socket::Socket;
 
@@ -51,8 +51,10 @@ impl TimedOut {
     }
 }
 
-/// `<enabled/>`. With `seconds` the session can be resumed from now on.
-pub fn enabled(router: &Router, session: &Session, seconds: Option<u32>) -> Vec<u8> {
+/// The session's stanzas are counted from now on. It can be resumed for `most` seconds at most.
+pub fn enable(router: &Router, session: &Session, wanted: sm::Enable, most: Option<u32>) -> Enable {
+    session.inbound.start_counting();
+    let seconds = most.filter(|_| wanted.resume).map(|most| wanted.max.map_or(most, |max| max.min(most)));
     let id = seconds.map(|_| {
         let boot = router.cluster.this_node().1;
         let new = || SmId::new(session.id.node.0, boot.0, session.id.number, &mut random_bytes);
@@ -60,7 +62,7 @@ pub fn enabled(router: &Router, session: &Session, seconds: Option<u32>) -> Vec<
     });
     let mut out = Vec::new();
     sm::write_enabled(Enabled { id: id.as_deref(), max: seconds, location: None }, &mut out);
-    out
+    Enable { answer: out, resume_seconds: seconds }
 }
 
 /// The session that `previd` means, with its reader stopped and everything it had sent decided; that of another
@@ -88,7 +90,7 @@ pub async fn find(
 }
 
 /// Gives the session its new connection; its task writes `<resumed/>` and all that follows.
-pub fn attach(session: &Arc<Session>, socket: Arc<Socket>, generation: u64, previd: String, h: u32) {
+pub fn attach(session: &Arc<Session>, socket: Arc<Socket>, generation: u64, previd: Option<String>, h: u32) {
     let attach = Attach { socket, generation, h, previd };
     let mut overtaken = None;
     session.control.signal(session, |said| overtaken = said.attach.replace(attach));

@@ -4,15 +4,15 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::time::Instant;
+use xmpp_core::ns;
 use xmpp_core::sasl::{Credentials, Mechanism, ScramHash};
-use xmpp_core::stream::{self, Announced, Fakes, Host, Hosts, StartTls};
+use xmpp_core::stream::{self, Announced, Fakes, Host, Hosts, Sasl2, StartTls};
 use xmpp_core::xml::Limits;
 
 use super::reader::ReaderSettings;
 use super::task::TaskSettings;
-use crate::config::{Config, TlsMode};
+use crate::config::{Config, DirectoryKind, TlsMode};
 use crate::router::Router;
-use crate::storage::Authentication;
 
 pub struct Settings {
     pub config: Arc<Config>,
@@ -124,19 +124,31 @@ fn stream_settings(
 
 fn stream_host(config: &Config, router: &Router, name: &str) -> Host {
     let mechanisms = config.mechanisms(name).into_iter();
-    let credentials = match router.store.authentication(name) {
-        Authentication::Secrets => {
+    let (directory, on) = (config.directory(name), &config.modules);
+    let is_internal = directory == DirectoryKind::Internal;
+    let credentials = match directory {
+        DirectoryKind::Internal => {
             Credentials::Secrets(vec![ScramHash::Sha256, ScramHash::Sha512, ScramHash::Sha1])
         }
-        Authentication::Verify => Credentials::Verify,
+        DirectoryKind::Http | DirectoryKind::Ldap => Credentials::Verify,
+        DirectoryKind::Jwt => Credentials::Bearer,
+        DirectoryKind::Anonymous => Credentials::Anonymous,
     };
+    let bind_features =
+        [Some(ns::SM), on.carbons.enabled.then_some(ns::CARBONS), on.csi.enabled.then_some(ns::CSI)]
+            .into_iter()
+            .flatten()
+            .collect();
     let host = router.modules();
     Host {
         name: name.to_owned(),
         mechanisms: mechanisms.filter_map(|mechanism| Mechanism::from_name(mechanism.as_str())).collect(),
         credentials,
         downgrade_protection: config.downgrade_protection(name),
-        registration: host.register.as_ref().map(|_| config.modules.register.registrations_per_stream),
+        registration: (is_internal && on.register.enabled && on.register.open)
+            .then_some(on.register.registrations_per_stream),
+        invitations: is_internal && on.invites.enabled,
+        sasl2: config.auth.sasl2.then_some(Sasl2 { fast: config.auth.fast.enabled, bind_features }),
         features: host.features_after_login(),
     }
 }

@@ -57,8 +57,6 @@ pub struct Task {
     pub(super) settings: Arc<TaskSettings>,
     pub(super) connection: Option<Connection>,
     pub(super) send_queue: SendQueue,
-    /// The client says that nobody looks at it (XEP-0352).
-    pub(super) inactive: bool,
     /// Everything held is to be written, and then the mailbox.
     pub(super) flushing: bool,
     /// Bytes of the stream itself, written before anything else.
@@ -123,7 +121,6 @@ impl Task {
             settings,
             connection: None,
             send_queue: SendQueue::default(),
-            inactive: false,
             flushing: false,
             due: Vec::new(),
             unacknowledged: None,
@@ -220,7 +217,7 @@ impl Task {
             sm::write_a(self.session.inbound.handled(), &mut self.due);
         }
         if let Some(active) = active {
-            self.inactive = !active;
+            self.session.control.set_inactive(!active);
             self.flushing |= active;
         }
         self.due.extend_from_slice(&bytes.unwrap_or_default());
@@ -320,7 +317,7 @@ impl Task {
                 }
             }
             let delivery = self.session.take()?;
-            if !self.inactive && self.send_queue.is_empty() {
+            if !self.session.control.is_inactive() && self.send_queue.is_empty() {
                 return Some(delivery);
             }
             // XEP-0352 section 5: something important takes all that was held along, before it.
@@ -328,7 +325,7 @@ impl Task {
             self.enqueue(delivery);
             let full = self.send_queue.len() >= self.settings.held_stanzas
                 || self.send_queue.bytes() >= self.settings.held_bytes;
-            self.flushing = !self.inactive || important || full;
+            self.flushing = !self.session.control.is_inactive() || important || full;
         }
     }
 

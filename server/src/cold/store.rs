@@ -258,10 +258,8 @@ impl OfflineQueue for Cold {
 }
 
 of_the_store!(Users {
-    fn authentication<'a>(&'a self, domain: &str) -> Authentication;
-        fn account<'a>(&'a self, jid: &'a BareJid) -> StoreFut<'a, Option<Account>>;
+    fn account<'a>(&'a self, jid: &'a BareJid) -> StoreFut<'a, Option<Account>>;
     fn secrets<'a>(&'a self, jid: &'a BareJid) -> StoreFut<'a, Option<Secrets>>;
-    fn verify<'a>(&'a self, jid: &'a BareJid, password: &'a str) -> StoreFut<'a, bool>;
     fn accounts<'a>(&'a self, domain: &'a str, after: Option<&'a BareJid>, limit: usize) -> StoreFut<'a, Vec<Account>>;
     fn count_accounts<'a>(&'a self, domain: &'a str) -> StoreFut<'a, u64>;
     fn last_logout<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Option<(Millis, String)>>;
@@ -279,6 +277,8 @@ of_the_store!(Items {
     fn item<'a>(&'a self, owner: AccountNumber, collection: &'a str, key: &'a str) -> StoreFut<'a, Option<Bytes>>;
     fn items<'a>(&'a self, owner: AccountNumber, collection: &'a str) -> StoreFut<'a, Vec<(String, Bytes)>>;
     fn collections<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Vec<String>>;
+    fn login_item<'a>(&'a self, jid: &'a BareJid, collection: &'a str, key: &'a str) -> StoreFut<'a, Option<LoginItem>>;
+    fn owners<'a>(&'a self, collection: &'a str, after: AccountNumber, limit: usize) -> StoreFut<'a, Vec<(AccountNumber, BareJid)>>;
     fn shared_item<'a>(&'a self, collection: &'a str, key: &'a str) -> StoreFut<'a, Option<Bytes>>;
 });
 

@@ -32,6 +32,20 @@ pub(super) fn differences(old: &dyn Section, new: &dyn Section) -> Vec<Change> {
 pub fn reloaded(running: &Config, new: &Config) -> Config {
     let mut config = new.clone();
     config.keep_until_restart(running);
+    // Lists are kept by place. A domain's directory goes by its name, also where entries were moved or taken away.
+    let taken_away = running
+        .domain
+        .iter()
+        .filter(|old| old.auth.directory.is_some() && new.domain.iter().all(|new| new.name != old.name));
+    config
+        .domain
+        .0
+        .extend(taken_away.map(|old| super::DomainSettings { name: old.name.clone(), ..Default::default() }));
+    config
+        .domain
+        .0
+        .iter_mut()
+        .for_each(|domain| domain.auth.directory = running.domain(&domain.name).auth.directory);
     config
 }
 

@@ -15,7 +15,7 @@ settings! {
         restart s2s: Tables<S2sListener> = Tables(vec![S2sListener::default(), S2sListener::direct_tls()]);
         /// Ports for components. A default port that is taken is done without.
         restart component: Tables<ComponentListener> = Tables(vec![ComponentListener::default()]);
-        /// Ports for HTTP: uploads (XEP-0363) and host-meta (XEP-0156). An empty list switches them off.
+        /// Ports for HTTP: uploads, host-meta, WebSocket, BOSH and the web client. An empty list switches them off.
         restart http: Tables<HttpListener> = Tables(vec![HttpListener::default(), HttpListener::direct_tls()]);
         /// Ports for /metrics, /healthz and /readyz; an empty list switches them off.
         restart metrics: Tables<MetricsListener> = Tables(vec![MetricsListener::default()]);
@@ -107,6 +107,9 @@ settings! {
         /// "direct" (TLS from the first byte, with the certificates of the clients' ports) or "none". While one port
         /// has TLS, no URL leads to one without.
         restart tls: HttpTls = HttpTls::None;
+        /// Addresses or networks of proxies whose headers X-Forwarded-For, X-Forwarded-Proto and Forwarded are believed.
+        /// Else all behind a proxy have its address, and the wrong passwords of a few shut them all out.
+        restart trusted_proxies: Vec<Network> = vec![];
         /// Addresses or networks of proxies that send the PROXY protocol, version 1 or 2, before anything
         /// else. Empty: nobody is believed, and nobody is asked.
         restart proxy_protocol_from: Vec<Network> = vec![];

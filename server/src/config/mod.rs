@@ -18,10 +18,12 @@ mod events;
 mod limits;
 mod listen;
 mod locate;
+mod login;
 mod modules;
 mod muc;
 mod nearest;
 mod pubsub;
+mod push;
 mod read;
 pub mod redis_url;
 mod render;
@@ -35,6 +37,7 @@ mod storage;
 mod tests;
 mod tracing;
 mod values;
+mod web;
 pub(crate) mod words;
 
 use std::ffi::OsString;
@@ -50,9 +53,11 @@ pub use events::*;
 pub use limits::Limits;
 pub use listen::*;
 pub use locate::{config_file, data_dir, usual_data_dirs};
+pub use login::*;
 pub use modules::*;
 pub use muc::*;
 pub use pubsub::*;
+pub use push::*;
 pub use render::{reference_toml, resolved_toml};
 pub use s2s::*;
 pub use s3::*;
@@ -61,6 +66,7 @@ pub use sections::*;
 pub use storage::*;
 pub use tracing::Tracing;
 pub use values::*;
+pub use web::*;
 
 /// The process's environment, as the functions here want it.
 pub fn environment() -> Vec<(OsString, OsString)> {

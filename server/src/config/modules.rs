@@ -1,7 +1,10 @@
 //! `[modules]`: one section per module that has something to set.
 
 use super::words::words;
-use super::{ColdArchive, Inbox, Limit, Muc, MucLight, Pep, Pubsub, Uri};
+use super::{
+    Bosh, ColdArchive, Devices, ExternalServices, Inbox, Invites, Limit, Muc, MucLight, Pep, Proxy, Pubsub,
+    Push, Uri, WebClient, Websocket,
+};
 
 settings! {
     /// What goes beyond RFC 6120 and 6121, one section per module.
@@ -26,6 +29,22 @@ settings! {
         section pubsub: Pubsub = Pubsub::default();
         /// Files uploaded over HTTP (XEP-0363).
         section upload: Upload = Upload::default();
+        /// The devices of accounts (XEP-0494).
+        section devices: Devices = Devices::default();
+        /// Devices that are away are woken (XEP-0357; docs/push.md).
+        section push: Push = Push::default();
+        /// XMPP over WebSocket (RFC 7395), at /ws-xmpp of the HTTP ports.
+        section websocket: Websocket = Websocket::default();
+        /// XMPP over long polling (XEP-0124, XEP-0206), at /http-bind of the HTTP ports.
+        section bosh: Bosh = Bosh::default();
+        /// Converse.js, a client for the browser, at / of the HTTP ports.
+        section web_client: WebClient = WebClient::default();
+        /// Invitations to become a contact or to make an account (XEP-0401, XEP-0445, XEP-0379).
+        section invites: Invites = Invites::default();
+        /// The STUN and TURN servers that clients use for calls (XEP-0215).
+        section external_services: ExternalServices = ExternalServices::default();
+        /// A SOCKS5 proxy at proxy.DOMAIN, for files between clients that cannot reach each other (XEP-0065).
+        section proxy: Proxy = Proxy::default();
         /// Copies to one's own other sessions (XEP-0280).
         section carbons: Carbons = Carbons::default();
         /// Clients that say they are not looked at (XEP-0352).
@@ -54,6 +73,10 @@ settings! {
     pub struct Register {
         /// Whether clients may make accounts. Changing a password and removing one's own account need it too.
         restart enabled: bool = false;
+        /// Whether anybody may make one then; else only those who are invited, who always may.
+        new open: bool = true;
+        /// Whether those who are not invited must read the digits of a picture (XEP-0158).
+        now captcha: bool = false;
         /// Accounts made from one address within the window; or "none".
         now registrations_per_address: Limit = Limit::AtMost(5), in 1..=1_000_000;
         /// The window of `registrations_per_address`.
@@ -137,8 +160,7 @@ settings! {
         /// Where files are kept: on "disk" (`storage.disk`) or in "s3" (`storage.s3`). Those that were kept elsewhere are
         /// served from there.
         restart store: UploadStore = UploadStore::Disk;
-        /// Where clients reach the HTTP port, when that is not at the domain's own name and the port's number, behind
-        /// a proxy for instance. Absent: https://DOMAIN:PORT of the first port with TLS, else of the first.
+        /// As `general.http_url`, for uploads alone.
         now base_url: Option<Uri> = None, like "\"https://files.example.com\"";
         /// The largest file.
         now max_file_bytes: u64 = 100 << 20, in 1..=1 << 40;

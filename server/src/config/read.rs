@@ -15,7 +15,6 @@ const NOT_YET: &[&str] = &[
     "listen.admin",
     "listen.http",
     "modules.mam",
-    "modules.push",
     "modules.http_upload",
     "outbox",
     "storage.kafka",

@@ -106,8 +106,9 @@ impl S2s {
 
     fn narrowest<'a, T>(&'a self, domain: &str, setting: impl Fn(&'a Remote) -> Option<T>) -> Option<T> {
         let matching = self.remote.iter().filter_map(|remote| match &remote.domain {
-            DomainPattern::Exact(name) if name.as_str() == domain => Some((name.len(), setting(remote)?)),
-            DomainPattern::Below(name) if name.is_above(domain) => Some((name.len(), setting(remote)?)),
+            DomainPattern::Exact(name) | DomainPattern::Below(name) if remote.domain.matches(domain) => {
+                Some((name.len(), setting(remote)?))
+            }
             _ => None,
         });
         matching.max_by_key(|(length, _)| *length).map(|(_, setting)| setting)
@@ -147,6 +148,15 @@ impl std::fmt::Display for DomainPattern {
         match self {
             DomainPattern::Exact(name) => name.fmt(f),
             DomainPattern::Below(name) => write!(f, "*.{name}"),
+        }
+    }
+}
+
+impl DomainPattern {
+    pub fn matches(&self, domain: &str) -> bool {
+        match self {
+            DomainPattern::Exact(name) => name.as_str() == domain,
+            DomainPattern::Below(name) => name.is_above(domain),
         }
     }
 }

@@ -270,6 +270,7 @@ from_text! {
     SocketAddr: "an IP address with a port, as \"192.0.2.53:53\"",
     Network: "an IP address, or a network as \"10.0.0.0/8\"",
     Domain: "a domain name",
+    xmpp_core::BareJid: "the address of an account, as \"juliet@example.com\"",
     super::DomainPattern: "a domain name, or \"*.\" and one",
     LogFilter: "a part of the server and a level, as \"server::c2s=debug\"",
     Uri: "a URI, as \"mailto:abuse@example.com\"",

@@ -5,8 +5,8 @@ use std::path::PathBuf;
 
 use super::words::words;
 use super::{
-    Cluster, Component, Domain, Limit, Limits, Listen, LogFilter, Modules, OutboxSettings, S2s, Secret,
-    Storage, Tables, Tracing,
+    Cluster, Component, DirectoryKind, Domain, Fast, Guests, HttpDirectory, JwtDirectory, LdapDirectory,
+    Limit, Limits, Listen, LogFilter, Modules, OutboxSettings, S2s, Secret, Storage, Tables, Tracing, Uri,
 };
 
 settings! {
@@ -92,6 +92,11 @@ settings! {
         /// "production", or "development", where passwords that everybody knows are taken for services of other
         /// machines too. (Those of this machine may have them anyway.)
         restart environment: Environment = Environment::Production;
+        /// The accounts that may give the commands of `meerkatctl` from a client, for all domains (XEP-0050, XEP-0133).
+        now admins: Vec<xmpp_core::BareJid> = vec![];
+        /// Where clients reach the HTTP ports, when that is not at the domain's own name and the port's number, behind a
+        /// proxy for instance. Absent: https://DOMAIN:PORT of the first port with TLS, else of the first.
+        now http_url: Option<Uri> = None, like "\"https://chat.example.com\"";
         /// The name servers that are asked for other servers and by `meerkatctl doctor`, as "192.0.2.53:53". Empty: those of this machine.
         now name_servers: Vec<SocketAddr> = vec![];
         /// The least important log lines that are written: "none", "error", "warn", "info", "debug" or
@@ -184,6 +189,10 @@ settings! {
         new downgrade_protection: bool = true;
         /// Whether "PLAIN" is offered without TLS too, on a listener with `tls = "none"`. For tests only.
         new plain_without_tls: bool = false;
+        /// Whether clients may log in, bind and resume in one request (XEP-0388, XEP-0386). Tokens need it.
+        new sasl2: bool = true;
+        /// Where passwords are checked: "internal", "http", "ldap" or "jwt"; or "anonymous", for guests (docs/login.md).
+        restart directory: DirectoryKind = DirectoryKind::Internal;
         /// Rounds of PBKDF2 for passwords that are set from now on.
         now scram_iterations: u32 = 10_000, in 4_096..=10_000_000;
         /// Failed attempts after which a stream is closed.
@@ -203,6 +212,16 @@ settings! {
         restart hashing_threads: u32 = 2, in 1..=256;
         /// Passwords that may wait to be hashed; a login beyond that is told to try later.
         restart hashing_queue: u32 = 1024, in 1..=1_000_000;
+        /// Tokens by which devices log in without the password (XEP-0484).
+        section fast: Fast = Fast::default();
+        /// The directory "http": a web service checks passwords.
+        section http: HttpDirectory = HttpDirectory::default();
+        /// The directory "ldap": a user is searched for, and bound as.
+        section ldap: LdapDirectory = LdapDirectory::default();
+        /// The directory "jwt": the password is a token that another service has signed.
+        section jwt: JwtDirectory = JwtDirectory::default();
+        /// The directory "anonymous": anybody comes as a guest, under a random name (XEP-0175).
+        section anonymous: Guests = Guests::default();
     }
 }
 
@@ -317,5 +336,7 @@ settings! {
         new mechanisms: Option<Vec<Mechanism>> = None, like "[\"SCRAM-SHA-256-PLUS\", \"SCRAM-SHA-256\"]";
         /// As `auth.downgrade_protection`.
         new downgrade_protection: Option<bool> = None, like "false";
+        /// As `auth.directory`.
+        restart directory: Option<DirectoryKind> = None, like "\"internal\"";
     }
 }

@@ -179,6 +179,11 @@ impl fmt::Display for LogFilter {
 pub struct Uri(String);
 
 impl Uri {
+    /// Without a slash at its end, for a path to follow.
+    pub fn base(&self) -> &str {
+        self.0.trim_end_matches('/')
+    }
+
     pub fn as_str(&self) -> &str {
         &self.0
     }

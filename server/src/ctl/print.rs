@@ -1,5 +1,6 @@
 //! Answers for a person: a line for each thing, its name first.
 
+mod clients;
 mod federation;
 mod muc;
 mod pubsub;
@@ -40,6 +41,7 @@ pub fn item(out: &mut impl Write, command: &Command, item: &Value) -> io::Result
         Command::S2s(S2sCommand::List {}) => typed(item, federation::stream),
         Command::S2s(_) => typed(item, federation::stream_in_full),
         Command::Muc(_) => typed(item, muc::line),
+        Command::Device(_) | Command::Invite(_) => clients::line(item),
         Command::Pubsub(_) => pubsub::line(item),
         Command::Domain(_) => typed(item, federation::domain),
         _ => text(item),

@@ -44,6 +44,10 @@ impl<S> Bounded<S> {
         (Bounded { stream, silence, moved, head: Some(head), end, is_asked }, answering)
     }
 
+    pub fn into_inner(self) -> S {
+        self.stream
+    }
+
     fn wait_on(&mut self) {
         let silence = self.moved + self.silence;
         self.end.as_mut().reset(self.head.map_or(silence, |head| head.min(silence)));

@@ -1,15 +1,19 @@
-//! Host metadata (RFC 6415) with the other ways to connect (XEP-0156). There are none yet besides those that DNS
-//! tells of, and those are not to be listed here (section 2.2). The JSON form also names the ports of direct TLS for
+//! Host metadata (RFC 6415) with the other ways to connect (XEP-0156). Those that DNS tells of are not to be
+//! listed here (section 2.2). The JSON form also names the ports of direct TLS for
 //! other servers (XEP-0487), without the object `xmpp`, which would tell everybody to do without DNS.
 
-use axum::Router;
-use axum::http::uri::Authority;
+use std::sync::Arc;
+
+use axum::extract::State;
 use axum::http::{HeaderMap, header};
 use axum::response::IntoResponse;
 use axum::routing::get;
+use axum::{Extension, Router};
 use serde_json::{Value, json};
 
-use crate::config::{Config, S2sTls};
+use super::caller::Caller;
+use super::{Site, bosh, domain_of, websocket};
+use crate::config::S2sTls;
 
 /// A way to connect, as `urn:xmpp:alt-connections:websocket`, and where.
 struct Link {
@@ -17,24 +21,59 @@ struct Link {
     href: String,
 }
 
-pub fn router(config: &Config) -> Router {
-    let ips = config.s2s.public_addresses.clone();
-    let direct = config.listen.s2s.iter().filter(|port| port.tls == S2sTls::Direct && !ips.is_empty());
-    let ports: Vec<u16> = direct.map(|listener| listener.port).collect();
-    let as_json = move |headers: HeaderMap| async move {
-        let host = headers.get(header::HOST).and_then(|host| Authority::try_from(host.as_bytes()).ok());
-        let link = |port| {
-            let (rel, sni) = ("urn:xmpp:alt-connections:s2s-tls", host.as_ref()?.host());
-            Some(json!({ "rel": rel, "port": port, "ips": ips, "priority": 10, "weight": 50, "sni": sni }))
-        };
-        answer("application/json", jrd(&[], ports.iter().filter_map(link)))
-    };
+pub fn router() -> Router<Arc<Site>> {
     Router::new()
-        .route(
-            "/.well-known/host-meta",
-            get(|| async { answer("application/xrd+xml; charset=utf-8", xrd(&[])) }),
-        )
+        .route("/.well-known/host-meta", get(as_xml))
         .route("/.well-known/host-meta.json", get(as_json))
+}
+
+async fn as_xml(
+    State(site): State<Arc<Site>>,
+    Extension(caller): Extension<Arc<Caller>>,
+    headers: HeaderMap,
+) -> impl IntoResponse {
+    answer("application/xrd+xml; charset=utf-8", xrd(&links(&site, &caller, &headers)))
+}
+
+async fn as_json(
+    State(site): State<Arc<Site>>,
+    Extension(caller): Extension<Arc<Caller>>,
+    headers: HeaderMap,
+) -> impl IntoResponse {
+    let (config, host) = (site.config.load(), caller.host(&headers));
+    let ips = &config.s2s.public_addresses;
+    let direct = config.listen.s2s.iter().filter(|port| port.tls == S2sTls::Direct && !ips.is_empty());
+    let link = |port| {
+        let (rel, sni) = ("urn:xmpp:alt-connections:s2s-tls", host.as_ref()?.host());
+        Some(json!({ "rel": rel, "port": port, "ips": ips, "priority": 10, "weight": 50, "sni": sni }))
+    };
+    answer(
+        "application/json",
+        jrd(&links(&site, &caller, &headers), direct.filter_map(|listener| link(listener.port))),
+    )
+}
+
+/// Only those with TLS (section 2.2). A client that has come by HTTPS is sent where it came.
+fn links(site: &Site, caller: &Caller, headers: &HeaderMap) -> Vec<Link> {
+    let config = site.config.load();
+    let base = match caller.host(headers) {
+        Some(host) if config.general.http_url.is_none() && caller.client(headers).tls.is_some() => {
+            Some(format!("https://{host}"))
+        }
+        host => site.uploads.http_url(domain_of(host, &config)),
+    };
+    let Some(place) = base.as_ref().and_then(|base| base.strip_prefix("https://")) else { return Vec::new() };
+    let websocket =
+        Link { rel: "urn:xmpp:alt-connections:websocket", href: format!("wss://{place}{}", websocket::PATH) };
+    let bosh = Link { rel: "urn:xmpp:alt-connections:xbosh", href: format!("https://{place}{}", bosh::PATH) };
+    config
+        .modules
+        .websocket
+        .enabled
+        .then_some(websocket)
+        .into_iter()
+        .chain(config.modules.bosh.enabled.then_some(bosh))
+        .collect()
 }
 
 fn answer(content_type: &'static str, text: String) -> impl IntoResponse {

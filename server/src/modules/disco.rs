@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use xmpp_core::{Element, ErrorType, StanzaError, ns};
 
-use crate::module_registry::{Identity, Module, RegistryBuilder, Scope};
+use crate::commands;
+use crate::module_registry::{self, Identity, Module, RegistryBuilder, Scope};
 use crate::pubsub::{Pubsub, Request};
 use crate::router::Router;
 use crate::router::hooks::{Answer, AnswerIq, Iq, IqResult, Target};
@@ -33,6 +34,11 @@ impl Module for Disco {
 impl AnswerIq for Disco {
     fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
         let node = iq.query.attribute("node");
+        if let Target::Server(_) = iq.target
+            && let Some(answer) = commands::disco(&router.modules().commands(), iq)
+        {
+            return Answer::Now(Ok(Some(answer)));
+        }
         let own = iq.is_get().and_then(|()| {
             let answer = match iq.query.ns() == ns::DISCO_INFO {
                 true => info(iq, node, router),
@@ -63,6 +69,11 @@ fn info(iq: &Iq<'_>, node: Option<&str>, router: &Router) -> Result<Element, Sta
     match (&iq.target, node) {
         (Target::Server(_), None) => Ok(host.server_info()),
         (Target::Server(_), Some(node)) => host.server_node(node).ok_or(StanzaError::item_not_found()),
+        // XEP-0175 section 5.
+        (Target::Own(account), None) if account.is_guest() => Ok(module_registry::info(
+            &[Identity { category: "account", type_: "anonymous", name: None }],
+            &[ns::DISCO_INFO, ns::DISCO_ITEMS],
+        )),
         (Target::Own(_) | Target::Other { subscribed: true, .. }, None) => Ok(host.account_info()),
         (Target::Own(_) | Target::Other { subscribed: true, .. }, Some(_)) => {
             Err(StanzaError::item_not_found())
@@ -140,7 +151,7 @@ mod tests {
         assert_eq!(juliet.ask("get", None, ITEMS).await, ITEMS);
         let service = "<item jid='conference.example.com' name='Rooms'/>\
             <item jid='muclight.example.com' name='MUC Light'/><item jid='pubsub.example.com' name='PubSub'/>\
-            <item jid='upload.example.com' name='HTTP File Upload'/>";
+            <item jid='push.example.com' name='Push'/><item jid='upload.example.com' name='HTTP File Upload'/>";
         let items = ITEMS.replace("/>", &format!(">{service}</query>"));
         assert_eq!(juliet.ask("get", Some("example.com"), ITEMS).await, items);
     }
@@ -226,7 +237,6 @@ mod tests {
         let absent = [
             "<query xmlns='jabber:iq:privacy'/>",
             "<services xmlns='urn:xmpp:extdisco:2'/>",
-            "<enable xmlns='urn:xmpp:push:0' jid='push.example' node='n'/>",
             "<query xmlns='urn:example:unknown'/>",
             "<query xmlns='urn:xmpp:mam:2'/>",
             "<query xmlns='jabber:iq:register'/>",

@@ -4,8 +4,11 @@
 //! module. **The order of lines in [`install`] is the order in which they are called.**
 
 mod blocking;
+mod bytestreams;
 mod caps;
 mod carbons;
+mod client_access;
+mod commands;
 mod contact;
 mod csi;
 mod delay;
@@ -13,8 +16,12 @@ mod delegation;
 mod disco;
 mod displayed;
 mod events;
+mod external_accounts;
+mod external_services;
 mod federated_presence;
+mod guests;
 mod inbox;
+mod invites;
 mod last_activity;
 mod legacy_session;
 mod mam;
@@ -26,6 +33,7 @@ mod presence;
 mod private_xml;
 mod privilege;
 mod pubsub;
+mod push;
 mod register;
 mod roster;
 mod stanza_id;
@@ -41,12 +49,16 @@ use std::sync::Arc;
 
 use arc_swap::ArcSwap;
 
-use crate::config::Config;
+use crate::config::{Config, DirectoryKind};
+use crate::devices::Devices;
 use crate::directory::Directory;
 use crate::events::BestEffortEvents;
+use crate::invites::Invites;
 use crate::module_registry::{Module, ModuleRegistry, RegistryBuilder};
 use crate::muc::Rooms;
 use crate::pubsub::Pubsub;
+use crate::push::Push;
+use crate::socks5::Proxy;
 use crate::storage::Store;
 use crate::uploads::Uploads;
 
@@ -58,6 +70,10 @@ pub struct Parts {
     pub live: Arc<ArcSwap<Config>>,
     pub store: Arc<dyn Store>,
     pub directory: Arc<Directory>,
+    pub devices: Arc<Devices>,
+    pub invites: Arc<Invites>,
+    pub push: Arc<Push>,
+    pub proxy: Arc<Proxy>,
     pub rooms: Arc<Rooms>,
     pub pubsub: Arc<Pubsub>,
     pub uploads: Arc<Uploads>,
@@ -80,6 +96,11 @@ pub fn install(parts: &Parts) -> Result<ModuleRegistry, Vec<String>> {
     };
 
     // Guards.
+    add(parts.config.uses_directory(DirectoryKind::Anonymous), Arc::new(guests::Guests { live: live() }));
+    add(
+        parts.directory.has_external(),
+        Arc::new(external_accounts::ExternalAccounts(parts.directory.clone())),
+    );
     add(on.blocking.enabled, Arc::new(blocking::Blocking { live: live() }));
     add(on.last_activity.enabled, Arc::new(last_activity::LastActivity::default()));
 
@@ -94,6 +115,8 @@ pub fn install(parts: &Parts) -> Result<ModuleRegistry, Vec<String>> {
 
     // Copies.
     add(on.carbons.enabled, Arc::new(carbons::Carbons::default()));
+    // A device that has got a copy is waited for like one that has got the message.
+    add(on.push.enabled, Arc::new(push::PushModule { push: parts.push.clone(), live: live() }));
     if let Some(offers) = &parts.events {
         add(true, Arc::new(events::Events { offers: offers.clone() }));
     }
@@ -114,7 +137,21 @@ pub fn install(parts: &Parts) -> Result<ModuleRegistry, Vec<String>> {
     add(on.vcard.enabled, Arc::new(vcard::Vcard { live: live(), pep: pep() }));
     add(on.pep.enabled, Arc::new(vcard4::Vcard4(nodes())));
     add(on.private.enabled, Arc::new(private_xml::PrivateXml { live: live(), pep: pep() }));
-    add(on.register.enabled, Arc::new(register::Register::new(live(), parts.directory.clone())));
+    add(
+        on.register.enabled || on.invites.enabled,
+        Arc::new(register::Register::new(live(), parts.directory.clone(), parts.invites.clone())),
+    );
+    add(
+        on.invites.enabled,
+        Arc::new(invites::InvitesModule { invites: parts.invites.clone(), live: live() }),
+    );
+    add(true, Arc::new(commands::DomainCommands));
+    add(true, Arc::new(client_access::ClientAccess(parts.devices.clone())));
+    add(
+        !on.external_services.services.is_empty(),
+        Arc::new(external_services::ExternalServices { live: live() }),
+    );
+    add(on.proxy.enabled, Arc::new(bytestreams::Bytestreams(parts.proxy.clone())));
     // Without a port nothing could be put into a slot.
     let uploads = on.upload.enabled && !parts.config.listen.http.is_empty();
     add(uploads, Arc::new(upload::Upload { live: live(), uploads: parts.uploads.clone() }));
@@ -126,7 +163,8 @@ pub fn install(parts: &Parts) -> Result<ModuleRegistry, Vec<String>> {
 
     // Rosters and presence. A client's broadcast ends here, as it is sent: whoever wants to see it stands above.
     add(true, Arc::new(roster::RosterModule { live: live() }));
-    add(true, Arc::new(subscription::SubscriptionModule { live: live() }));
+    let invites = on.invites.enabled.then(|| parts.invites.clone());
+    add(true, Arc::new(subscription::SubscriptionModule { live: live(), invites }));
     add(true, Arc::new(presence::PresenceModule { live: live() }));
     add(true, Arc::new(federated_presence::FederatedPresence::default()));
     host.build()

@@ -45,7 +45,9 @@ impl OnReceived for Offline {
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
     ) -> Answer<'a, Verdict> {
-        let Some(recipient) = routed.recipient.as_ref().filter(|_| is_queued(&routed.stanza)) else {
+        let Some(recipient) =
+            routed.recipient.as_ref().filter(|recipient| !recipient.is_guest() && is_queued(&routed.stanza))
+        else {
             return Answer::Now(Verdict::Pass);
         };
         let (number, jid) = (recipient.number, recipient.jid.clone());

@@ -1,7 +1,9 @@
 //! In-band registration (XEP-0077): accounts for those who have none, a new password, and an end. Off
 //! unless the operator wants it; so many accounts from one address, and no more.
 
+mod captcha;
 mod form;
+mod invited;
 
 use std::net::IpAddr;
 use std::num::NonZeroUsize;
@@ -15,6 +17,7 @@ use xmpp_core::{BareJid, Condition, Element, ErrorType, Jid, Stanza, StanzaError
 
 use crate::config::{Config, Limit};
 use crate::directory::{Directory, DirectoryError};
+use crate::invites::Invites;
 use crate::module_registry::{Module, RegistryBuilder, Scope};
 use crate::router::hooks::{Answer, AnswerIq, Iq, IqResult, RegisterAccount, Registrant, Target};
 use crate::router::{Router, stanza_error, wait};
@@ -31,6 +34,7 @@ const TRIES_PER_ACCOUNT: u64 = 10;
 pub struct Register {
     live: Arc<ArcSwap<Config>>,
     directory: Arc<Directory>,
+    invites: Arc<Invites>,
     /// A plain lock: nothing waits under it.
     counts: Mutex<LruCache<IpAddr, Count, RandomState>>,
 }
@@ -53,9 +57,9 @@ enum Request {
 }
 
 impl Register {
-    pub fn new(live: Arc<ArcSwap<Config>>, directory: Arc<Directory>) -> Register {
+    pub fn new(live: Arc<ArcSwap<Config>>, directory: Arc<Directory>, invites: Arc<Invites>) -> Register {
         let counts = Mutex::new(LruCache::with_hasher(ADDRESSES, RandomState::new()));
-        Register { live, directory, counts }
+        Register { live, directory, invites, counts }
     }
 }
 
@@ -65,20 +69,38 @@ impl Module for Register {
     }
 
     fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.feature(ns::REGISTER, Scope::Both);
         host.register(self.clone());
-        host.answer_iq(ns::REGISTER, Scope::Both, self);
+        if self.live.load().modules.register.enabled {
+            host.feature(ns::REGISTER, Scope::Both);
+            host.answer_iq(ns::REGISTER, Scope::Both, self);
+        }
     }
 }
 
 /// Before authentication (section 3.1).
 impl RegisterAccount for Register {
-    fn register<'a>(&'a self, registrant: &'a Registrant<'a>, router: &'a Arc<Router>) -> Fut<'a, IqResult> {
+    fn register<'a>(&'a self, mut registrant: Registrant<'a>, router: &'a Arc<Router>) -> Fut<'a, IqResult> {
         Box::pin(async move {
-            match registrant.is_set {
-                false => Ok(Some(fields())),
-                true => self.make(registrant, router).await.map(|()| None),
+            if registrant.query.is("preauth", ns::PREAUTH) {
+                return self.preauthorize(&mut registrant).await;
             }
+            let (config, is_invited) = (self.live.load_full(), registrant.state.invitation.is_some());
+            let settings = &config.modules.register;
+            if !(is_invited || (settings.enabled && settings.open)) {
+                return Err(StanzaError::service_unavailable());
+            }
+            let has_captcha = settings.captcha && !is_invited;
+            if !registrant.is_set {
+                return Ok(Some(if has_captcha {
+                    with_captcha(&mut registrant.state.captcha)
+                } else {
+                    fields()
+                }));
+            }
+            if has_captcha {
+                captcha::check(registrant.state.captcha.take(), &registrant.query)?;
+            }
+            self.make(&registrant, router).await.map(|()| None)
         })
     }
 }
@@ -93,17 +115,37 @@ impl Register {
             Request::Account { .. } => return Err(StanzaError::not_acceptable()),
         };
         let jid = self.directory.address(&username, registrant.domain).map_err(|error| refusal(&error))?;
-        if let Err(error) = self.count_try(registrant.address, router.now()) {
-            router.metrics.refused(Bound::RegistrationsPerAddress);
-            return Err(error);
+        let invitation = registrant.state.invitation.as_ref();
+        if !invitation.is_some_and(|(_, invite)| invite.reserves(&jid))
+            && self.invites.is_reserved(&jid).await.map_err(|error| stanza_error(&error))?
+        {
+            return Err(StanzaError::conflict());
         }
-        let created = self.directory.create(&jid, &password).await;
-        if let Err(error) = created {
-            self.uncount(registrant.address);
-            return Err(refusal(&error));
+        match invitation {
+            Some(invitation) => self.make_invited(&jid, &password, invitation, router).await?,
+            None => self.make_counted(&jid, &password, registrant.address, router).await?,
         }
         tracing::info!(%jid, address = %registrant.address, "registered in band");
         self.welcome(&jid, router).await;
+        Ok(())
+    }
+
+    async fn make_counted(
+        &self,
+        jid: &BareJid,
+        password: &str,
+        address: IpAddr,
+        router: &Router,
+    ) -> Result<(), StanzaError> {
+        if let Err(error) = self.count_try(address, router.now()) {
+            router.metrics.refused(Bound::RegistrationsPerAddress);
+            return Err(error);
+        }
+        let created = self.directory.create(jid, password).await;
+        if let Err(error) = created {
+            self.uncount(address);
+            return Err(refusal(&error));
+        }
         Ok(())
     }
 
@@ -229,6 +271,19 @@ fn fields() -> Element {
         .child(field("username"))
         .child(field("password"))
         .child(form::empty(INSTRUCTIONS))
+}
+
+/// Only a form can have the picture.
+fn with_captcha(answer: &mut Option<String>) -> Element {
+    let (digits, fields, picture) = captcha::challenge();
+    *answer = Some(digits);
+    Element::new("query", ns::REGISTER)
+        .child(
+            Element::new("instructions", ns::REGISTER)
+                .text("Registration needs a client that shows forms with pictures."),
+        )
+        .child(form::empty(INSTRUCTIONS).children(fields))
+        .child(picture)
 }
 
 /// What is on file: the name, which the asker knows, and no password, which nobody knows.

@@ -8,6 +8,7 @@ use bytes::Bytes;
 use xmpp_core::{BareJid, Element, Kind, Stanza, StanzaError, Type, ns};
 
 use crate::config::Config;
+use crate::invites::Invites;
 use crate::module_registry::{Module, RegistryBuilder};
 use crate::router::hooks::{Answer, OnReceived, OnSent, OnSession, RoutedStanza, Verdict};
 use crate::router::{Router, stanza_error, wait};
@@ -22,6 +23,7 @@ const REQUEST_MAX_BYTES: usize = 16 * 1024;
 
 pub struct SubscriptionModule {
     pub live: Arc<ArcSwap<Config>>,
+    pub invites: Option<Arc<Invites>>,
 }
 
 impl Module for SubscriptionModule {
@@ -105,6 +107,9 @@ impl SubscriptionModule {
                 Ok(account) => !account.is_some_and(|account| account.blocks(&sender.jid())),
                 Err(_) => return Verdict::Refuse(wait()),
             };
+        if let Some(invites) = self.invites.as_ref().filter(|_| verb == Verb::Subscribe && to_is_local) {
+            Box::pin(invites.approve(stanza, router)).await;
+        }
         let write = Write::Subscribe {
             from_is_local: router.is_served(sender.domain()),
             to_is_local,

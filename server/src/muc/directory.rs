@@ -4,12 +4,13 @@
 use xmpp_core::forms::{self, Submitted, boolean_field, field, option, text_field, value};
 use xmpp_core::{BareJid, Element, ErrorType, StanzaError, ns};
 
-use super::record::{Listing, decode};
+use super::record::Listing;
 use super::store_away;
 use crate::archive::rsm::{self, Page};
 use crate::module_registry::{Identity, info};
 use crate::router::Router;
 use crate::storage::archive::words;
+use crate::storage::records::decode;
 use crate::storage::rooms::LISTING;
 
 pub const STABLE_ID: &str = "http://jabber.org/protocol/muc#stable_id";

@@ -6,7 +6,7 @@ use bytes::Bytes;
 use xmpp_core::{BareJid, Element, StanzaError, Type, ns};
 
 use super::occupant::Seat;
-use super::record::{Record, decode, rooms_of};
+use super::record::{Record, rooms_of};
 use super::wire::{Action, Outcome, Reply};
 use super::{Rooms, store_away};
 use crate::archive::rsm::Page;
@@ -14,6 +14,7 @@ use crate::module_registry::{Identity, info};
 use crate::random::random_id;
 use crate::router::Router;
 use crate::router::hooks::RoutedStanza;
+use crate::storage::records::decode;
 use crate::storage::rooms::ROOM;
 use crate::storage::{AccountNumber, StoreError, Write};
 

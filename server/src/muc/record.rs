@@ -2,13 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use bytes::Bytes;
-use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Jid, Stanza};
 
 use super::affiliation::{Affiliation, Role};
 use super::config::RoomConfig;
+use crate::storage::records::{decode, encode};
 use crate::storage::rooms::{LISTING, ROOM};
 use crate::storage::{AccountNumber, ItemChange, MessageId, Millis, Store, StoreError};
 
@@ -109,15 +108,6 @@ impl Record {
 
 pub(super) fn version_text(room: AccountNumber, version: u64) -> String {
     format!("{}-{version}", room.0)
-}
-
-pub fn encode<T: Serialize>(value: &T) -> Bytes {
-    serde_json::to_vec(value).expect("all keys are texts").into()
-}
-
-pub fn decode<T: DeserializeOwned>(value: &[u8]) -> Result<T, StoreError> {
-    serde_json::from_slice(value)
-        .map_err(|error| StoreError::Damaged(format!("an item cannot be read: {error}")))
 }
 
 /// The rooms of which an account is a member, an admin or an owner.

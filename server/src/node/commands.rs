@@ -1,27 +1,19 @@
-//! The parts of an operator's command that every node does for itself.
+//! The commands that a node does for itself and for the others.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use serde::de::DeserializeOwned;
-use serde::{Deserialize, Serialize};
+
+use cluster::NodeId;
 use serde_json::json;
-use xmpp_core::Jid;
 
 use super::Node;
-use crate::router::peers::CommandHandler;
+use crate::router::peers::{CommandHandler, NodeCommand};
 use crate::storage::Fut;
 
 /// Enough for a stream to close.
 const PATIENCE: Duration = Duration::from_secs(8);
-
-#[derive(Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub enum NodeCommand {
-    ReportStreams(Option<Jid>),
-    CloseStreams(Jid),
-    ReadDomains,
-}
 
 impl CommandHandler for Node {
     fn handle(self: Arc<Self>, command: String) -> Fut<'static, Option<String>> {
@@ -30,6 +22,18 @@ impl CommandHandler for Node {
                 NodeCommand::ReportStreams(domain) => json!(self.s2s.report(domain.as_ref()).await),
                 NodeCommand::CloseStreams(domain) => json!(self.s2s.close(&domain).await),
                 NodeCommand::ReadDomains => json!(self.read_domains().await.is_ok()),
+                NodeCommand::ReadInvites => json!(self.c2s.invites.list().await.is_ok()),
+                NodeCommand::BoshRequest { from, number, body, is_encrypted } => {
+                    self.c2s.handle_relayed_request(NodeId(from), number, &body, is_encrypted);
+                    json!(true)
+                }
+                NodeCommand::BoshAnswer { number, body } => {
+                    self.c2s.handle_relayed_answer(number, body);
+                    json!(true)
+                }
+                NodeCommand::ActivateBytestream { hash, requester } => {
+                    json!(self.proxy.activate(&hash, requester))
+                }
             };
             Some(result.to_string())
         })
@@ -39,7 +43,7 @@ impl CommandHandler for Node {
 impl Node {
     /// Gives the name of each node that is up, with its result if it gave one.
     pub async fn command_all<T: DeserializeOwned>(&self, command: NodeCommand) -> Vec<(String, Option<T>)> {
-        let results = self.router.command_all(&json!(command).to_string(), PATIENCE).await;
+        let results = self.router.command_all(&command, PATIENCE).await;
         let names = self.membership.names();
         let name = |node| {
             names

@@ -1,5 +1,7 @@
 //! What a node is built of, each from the configuration.
 
+use std::io::{self, Write};
+use std::os::unix::fs::OpenOptionsExt;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
@@ -11,13 +13,17 @@ use super::StartError;
 use crate::accounts::shared::SharedAccounts;
 use crate::cold::{Bounds, Cold};
 use crate::config::{self, Config};
-use crate::directory::Directory;
+use crate::devices::Devices;
+use crate::directory::{Directory, external};
 use crate::events::{self, Events};
 use crate::expiry::ExpiryClock;
 use crate::membership::{self, OpenError};
+use crate::passwords::Passwords;
 use crate::plugins;
-use crate::random::random_bytes;
-use crate::router::{Domain, Domains, Save, StanzaIds};
+use crate::push::Push;
+use crate::push::gateway::{Gateway, webpush};
+use crate::random::{random_bytes, random_id};
+use crate::router::{Domain, Domains, Router, Save, StanzaIds};
 use crate::storage::{Cache, Store, StoreError};
 use crate::telemetry::metrics::Metrics;
 use crate::uploads::{BlobStores, Uploads};
@@ -128,6 +134,68 @@ pub(super) async fn uploads(
     let places = BlobStores::new(main, blobs, metrics);
     let removals = directory.removals.clone();
     Ok(Arc::new(Uploads::new(store.clone(), places, live.clone(), expiry.clone(), &key, removals)))
+}
+
+pub(super) fn directory(
+    router: &Arc<Router>,
+    live: &Arc<ArcSwap<Config>>,
+) -> Result<Arc<Directory>, StartError> {
+    let config = live.load();
+    if config.uses_directory(config::DirectoryKind::Anonymous) {
+        let _ = router.accounts.guests.set(live.clone());
+    }
+    let passwords = Passwords::new(config.auth.hashing_threads as usize, config.auth.hashing_queue as usize);
+    let authenticators =
+        plugins::open_authenticators(&config, external::PATIENCE).map_err(StartError::Setting)?;
+    Ok(Arc::new(
+        Directory::new(router, Arc::new(passwords), live.clone()).with_authenticators(authenticators),
+    ))
+}
+
+pub(super) async fn devices(
+    router: &Arc<Router>,
+    directory: &Arc<Directory>,
+    live: &Arc<ArcSwap<Config>>,
+    data_dir: &Path,
+) -> Result<Arc<Devices>, StartError> {
+    let config = live.load_full();
+    let outer = match (
+        &config.auth.fast.key,
+        &plan(&config, data_dir).ok().and_then(|plan| Some(plan.part?.proof)),
+    ) {
+        (Some(key), _) | (None, Some(membership::Proof::Cookie(key))) => key.reveal().to_owned(),
+        (None, certificates) => {
+            if certificates.is_some() && config.auth.fast.enabled {
+                tracing::warn!(
+                    "tokens are good only on the node that gave them: set auth.fast.key to the same secret on each node"
+                );
+            }
+            let file = data_dir.join("fast.key");
+            key_file(&file).map_err(|error| {
+                StartError::Setting(format!("{}: {error}; or set auth.fast.key", file.display()))
+            })?
+        }
+    };
+    let stored = shared_key::<32>(&router.store, "auth.devices").await?;
+    Ok(Arc::new(Devices::new(router, directory.clone(), live.clone(), &stored, outer.as_bytes())))
+}
+
+/// It is made where it is not there, or a crash has left it empty.
+fn key_file(file: &Path) -> io::Result<String> {
+    let mut opened = std::fs::File::options().read(true).append(true).create(true).mode(0o600).open(file)?;
+    let mut key = io::read_to_string(&opened)?.trim().to_owned();
+    if key.is_empty() {
+        key = random_id() + &random_id();
+        opened.write_all(key.as_bytes())?;
+    }
+    Ok(key)
+}
+
+pub(super) async fn push(router: &Router, live: &Arc<ArcSwap<Config>>) -> Result<Arc<Push>, StartError> {
+    let key =
+        router.store.shared_secret("push.vapid", webpush::new_key()).await.map_err(StartError::Store)?;
+    let gateway = Gateway::new(&live.load().modules.push, &key, router.clock).map_err(StartError::Setting)?;
+    Ok(Arc::new(Push::new(live.clone(), gateway)))
 }
 
 /// A random value that the store keeps from the first start on.

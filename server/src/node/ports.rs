@@ -84,6 +84,16 @@ impl Node {
                 listener.run(self.closing.subscribe(), move |arrival| components.clone().serve(arrival)),
             );
         }
+        if config.modules.proxy.enabled {
+            let (address, proxy) =
+                (SocketAddr::new(config.modules.proxy.ip, config.modules.proxy.port), self.proxy.clone());
+            let listener =
+                Listener::bind(address, 128, crate::socks5::CONNECTIONS, &[]).map_err(|error| {
+                    StartError::Listen { address, key: "modules.proxy.port".to_owned(), error }
+                })?;
+            let _ = proxy.address.set(listener.address);
+            tokio::spawn(listener.run(self.closing.subscribe(), move |arrival| proxy.clone().serve(arrival)));
+        }
         Ok(listening)
     }
 }

@@ -113,6 +113,7 @@ impl Node {
         self.config.store(config.clone());
         self.http.reload(&config);
         self.components.admission.reload(&config);
+        self.proxy.admission.reload(&config);
         self.s2s.reload();
         self.c2s.reload(config);
         refused
@@ -133,6 +134,8 @@ impl Node {
     pub(super) async fn follow_domains(self: Arc<Self>) {
         loop {
             let _ = tokio::time::timeout(READ_EVERY, self.domains_changed.notified()).await;
+            // The news of an invitation may have been missed too.
+            let _ = self.c2s.invites.list().await;
             if let Err(error) = self.remove_domains().await {
                 tracing::debug!(%error, "the domains of the store have to wait");
             }
@@ -159,6 +162,7 @@ impl Node {
                 let Some(account) = accounts.next().await.map_err(failed)? else {
                     self.rooms.remove_all_of(name, router).await.map_err(failed)?;
                     self.pubsub.remove_all_of(name, router).await.map_err(failed)?;
+                    self.c2s.invites.remove(|_, invite| invite.domain == *name).await.map_err(failed)?;
                     stored::write(router, name, None).await.map_err(failed)?;
                     tracing::info!(domain = name, "a domain was removed with its accounts");
                     self.announce_domains().await;

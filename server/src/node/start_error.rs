@@ -19,6 +19,8 @@ pub enum StartError {
     Store(StoreError),
     Modules(Vec<String>),
     Events(String),
+    /// A file or a value that a key names cannot be used; the sentence has the key.
+    Setting(String),
     Tracing(HttpError),
     Authorities(String),
     /// It cannot be a node of its cluster.
@@ -42,7 +44,7 @@ impl std::fmt::Display for StartError {
             ),
             StartError::Store(error) => error.fmt(f),
             StartError::Modules(errors) => f.write_str(&errors.join("\n")),
-            StartError::Events(error) => f.write_str(error),
+            StartError::Events(error) | StartError::Setting(error) => f.write_str(error),
             StartError::Tracing(error) => write!(f, "tracing.ca: {error}"),
             StartError::Authorities(why) => write!(f, "s2s.ca: {why}"),
             StartError::Cluster(error) => error.fmt(f),

@@ -98,6 +98,8 @@ impl Node {
                 self.forget_old_events(&config).await;
                 self.rooms.sweep(&self.router).await?;
                 self.pubsub.remove_expired(now, &self.router).await?;
+                self.c2s.devices.forget_old(now).await?;
+                self.c2s.invites.remove(|_, invite| !invite.is_open(now)).await?;
                 let dropped = retention::keep(turn, &config, now).await?;
                 if dropped > 0 {
                     tracing::info!(dropped, "old messages went from archives");

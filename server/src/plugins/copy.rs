@@ -1,10 +1,9 @@
 //! Copies everything from an SQLite file into a PostgreSQL database: what is read by one plugin is written
 //! by the other, in pages, and at the end both are counted and summed up.
 
-use crate::storage::{Draft, StoreError};
-
 use super::postgres::import::Import;
 use super::sqlite::export::Export;
+use crate::storage::{Draft, StoreError};
 
 /// Rows of a table, as JSON with binary values in hexadecimal.
 pub struct Rows {

@@ -145,10 +145,6 @@ impl Memory {
 }
 
 impl Users for Memory {
-    fn authentication(&self, _domain: &str) -> Authentication {
-        Authentication::Secrets
-    }
-
     fn account<'a>(&'a self, jid: &'a BareJid) -> StoreFut<'a, Option<Account>> {
         self.read(|state| Ok(state.accounts.get(jid).map(|record| record.account.clone())))
     }
@@ -161,10 +157,6 @@ impl Users for Memory {
                 banned: record.account.banned.is_some(),
             }))
         })
-    }
-
-    fn verify<'a>(&'a self, _jid: &'a BareJid, _password: &'a str) -> StoreFut<'a, bool> {
-        Box::pin(std::future::ready(Err(StoreError::no_verification())))
     }
 
     fn accounts<'a>(
@@ -328,6 +320,42 @@ impl Items for Memory {
         self.read(|state| {
             let collections = state.owned(owner).into_iter().flat_map(|record| &record.items);
             Ok(collections.filter(|(_, items)| !items.is_empty()).map(|(name, _)| name.clone()).collect())
+        })
+    }
+
+    fn login_item<'a>(
+        &'a self,
+        jid: &'a BareJid,
+        collection: &'a str,
+        key: &'a str,
+    ) -> StoreFut<'a, Option<LoginItem>> {
+        self.read(|state| {
+            Ok(state.accounts.get(jid).and_then(|record| {
+                Some(LoginItem {
+                    owner: record.account.number,
+                    banned: record.account.banned.is_some(),
+                    salts: record.secrets.iter().map(|secret| secret.salt.clone()).collect(),
+                    value: record.items.get(collection)?.get(key)?.clone(),
+                })
+            }))
+        })
+    }
+
+    fn owners<'a>(
+        &'a self,
+        collection: &'a str,
+        after: AccountNumber,
+        limit: usize,
+    ) -> StoreFut<'a, Vec<(AccountNumber, BareJid)>> {
+        self.read(|state| {
+            let records = state
+                .accounts
+                .values()
+                .filter(|record| record.items.get(collection).is_some_and(|items| !items.is_empty()));
+            let mut owners: Vec<_> =
+                records.map(|record| (record.account.number, record.account.jid.clone())).collect();
+            owners.sort();
+            Ok(owners.into_iter().filter(|(number, _)| *number > after).take(limit).collect())
         })
     }
 

@@ -9,8 +9,11 @@ mod cold_rows;
 pub mod copy;
 pub mod disk;
 pub mod examine;
+mod http_auth;
+mod jwt;
 #[cfg(feature = "kafka")]
 pub mod kafka;
+mod ldap;
 pub mod memory;
 #[cfg(feature = "postgres")]
 pub mod postgres;
@@ -31,9 +34,11 @@ use std::sync::Arc;
 #[cfg(any(feature = "postgres", feature = "redis"))]
 use std::time::Duration;
 
+use crate::config::DirectoryKind;
 #[cfg(feature = "redis")]
 use crate::config::redis_url::RedisUrl;
 use crate::config::{Config, MainStore, OutboxFull};
+use crate::storage::authenticator::Authenticator;
 use crate::storage::events::EventStream;
 use crate::storage::outbox::{Bounds, Gate, WhenFull};
 use crate::storage::{Blobs, Cache, CacheWatch, Store, StoreError, StoreObserver};
@@ -259,4 +264,22 @@ fn postgres_options(config: &Config) -> Result<postgres::Options, StoreError> {
 #[cfg(feature = "postgres")]
 fn host_name() -> String {
     std::fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default().trim().to_owned()
+}
+
+pub type Authenticators = Vec<(DirectoryKind, Box<dyn Authenticator>)>;
+
+/// Those of the directories that a domain uses. The error names the key at fault.
+pub fn open_authenticators(config: &Config, patience: std::time::Duration) -> Result<Authenticators, String> {
+    let mut all: Authenticators = Vec::new();
+    for &kind in DirectoryKind::ALL.iter().filter(|kind| config.uses_directory(**kind)) {
+        match kind {
+            DirectoryKind::Http => {
+                all.push((kind, Box::new(http_auth::HttpAuth::new(&config.auth.http, patience)?)))
+            }
+            DirectoryKind::Ldap => all.push((kind, Box::new(ldap::Ldap::new(&config.auth.ldap)?))),
+            DirectoryKind::Jwt => all.push((kind, Box::new(jwt::Jwt::new(&config.auth.jwt, patience)?))),
+            DirectoryKind::Internal | DirectoryKind::Anonymous => {}
+        }
+    }
+    Ok(all)
 }

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use xmpp_core::{Jid, Kind, Payload, Stanza, Type, ns};
 
 use super::Router;
-use super::hooks::Registrant;
+use super::hooks::{Registrant, RegistrationState};
 use super::message::unavailable;
 
 impl Router {
@@ -18,6 +18,7 @@ impl Router {
         stanza: &Stanza,
         domain: &str,
         address: IpAddr,
+        state: &mut RegistrationState,
     ) -> Option<Stanza> {
         let is_set = match (stanza.kind, stanza.type_) {
             (Kind::Iq, Type::Set) => true,
@@ -25,12 +26,16 @@ impl Router {
             _ => return None,
         };
         let to_domain = stanza.to.as_ref().is_none_or(|to| to.is_domain() && to.domain() == domain);
-        let query = stanza.payload.get("query", ns::REGISTER).filter(|_| to_domain)?;
+        let query = stanza
+            .payload
+            .get("query", ns::REGISTER)
+            .or_else(|| stanza.payload.get("preauth", ns::PREAUTH))
+            .filter(|_| to_domain)?;
         let answer = match &self.modules().register {
             None => Err(unavailable()),
             Some((_, hook)) => {
-                let registrant = Registrant { domain, address, is_set, query };
-                hook.register(&registrant, self).await
+                let registrant = Registrant { domain, address, is_set, query, state };
+                hook.register(registrant, self).await
             }
         };
         let mut reply = match answer {

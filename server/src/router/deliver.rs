@@ -103,6 +103,7 @@ impl Router {
             recipient: RecipientSide {
                 account: routed.recipient.as_ref().map(|recipient| &recipient.jid),
                 sessions: entries,
+                with_push: routed.recipient.as_deref().filter(|account| !account.push.is_empty()),
                 owner: routed.recipient.as_ref().map(|recipient| recipient.number),
                 shows_id: routed.recipients().is_some_and(|owner| self.shows_id(owner.role.archived)),
             },

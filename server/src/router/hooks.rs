@@ -14,7 +14,7 @@ use tokio::sync::mpsc;
 use tokio::time::Instant;
 use xmpp_core::{BareJid, Jid, Payload, Stanza, StanzaError};
 
-pub use iq::{AnswerIq, Iq, IqResult, RegisterAccount, Registrant, Target};
+pub use iq::{AnswerIq, Iq, IqResult, RegisterAccount, Registrant, RegistrationState, Target};
 
 use crate::accounts::AccountInfo;
 use crate::capabilities::Info;
@@ -242,6 +242,8 @@ pub struct RecipientSide<'a> {
     pub owner: Option<AccountNumber>,
     /// It is shown the id that the message has in its archive.
     pub shows_id: bool,
+    /// The account, where it has devices that can be woken.
+    pub with_push: Option<&'a AccountInfo>,
 }
 
 /// The account that sent a message. Empty where it is none of ours.
@@ -289,6 +291,9 @@ impl Given {
 /// Synchronous: it never touches a store.
 pub trait OnDelivered: Send + Sync {
     fn on_delivered(&self, delivered: &Delivered<'_>, router: &Arc<Router>);
+
+    /// A room has sent a message that concerns these accounts, whether they are in it or not. Called on its owner node.
+    fn on_room_message(&self, _message: &Stanza, _concerned: &[BareJid], _router: &Arc<Router>) {}
 }
 
 /// Called for a message that no session took, behind its save.
@@ -368,6 +373,9 @@ pub trait OnSession: Send + Sync {
 
     /// Its client's capabilities are verified. It may not be available yet.
     fn on_capabilities(&self, _session: &Arc<Session>, _router: &Arc<Router>) {}
+
+    /// It has lost its connection, and may be resumed.
+    fn on_hibernate(&self, _session: &Session) {}
 
     /// It has a new connection.
     fn on_resume(&self, _session: &Arc<Session>, _router: &Arc<Router>) {}

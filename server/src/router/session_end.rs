@@ -90,6 +90,9 @@ impl Router {
     /// session of the account.
     pub(super) async fn save_undelivered(self: &Arc<Self>, account: &BareJid, delivery: &Delivery) {
         let Ok(Some(recipient)) = self.accounts.find(account).get().await else { return };
+        if recipient.is_guest() {
+            return self.bounce(&delivery.stanza, &StanzaError::service_unavailable()).await;
+        }
         let mut stanza = delivery.stanza.clone();
         // Another session is given it at once, but it came long ago.
         add_delay(&mut stanza, account.domain(), delivery.time);

@@ -2,7 +2,7 @@
 //! between the addresses of one host (RFC 8305).
 
 use std::io::ErrorKind;
-use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
 use rand::Rng;
@@ -13,7 +13,7 @@ use tokio::time::timeout;
 use super::S2s;
 use super::failure::Failure;
 use crate::config::S2sTls;
-use crate::dns::{DnsError, Srv};
+use crate::dns::{DnsError, Srv, is_public};
 use crate::tls::ascii;
 
 /// Targets of a domain that are tried, and addresses of a target.
@@ -127,25 +127,6 @@ fn in_order(records: Vec<(Srv, S2sTls)>, chance: &mut impl Rng) -> Vec<Target> {
     let target =
         |(_, srv, tls): (f64, Srv, _)| Target { host: srv.host, port: srv.port, tls, source: Source::Srv };
     timed.into_iter().take(TRIED).map(target).collect()
-}
-
-fn is_public(address: IpAddr) -> bool {
-    let inner =
-        |high: u16, low: u16| is_public(Ipv4Addr::from(u32::from(high) << 16 | u32::from(low)).into());
-    match address.to_canonical() {
-        IpAddr::V4(v4) => {
-            // This network, the shared space of RFC 6598, protocol assignments, multicast and beyond.
-            let is_special =
-                matches!(v4.octets(), [0, ..] | [100, 64..128, ..] | [192, 0, 0, _] | [224..=255, ..]);
-            !(is_special || v4.is_private() || v4.is_loopback() || v4.is_link_local())
-        }
-        IpAddr::V6(v6) => match v6.segments() {
-            // NAT64 and 6to4 lead to the IPv4 address within them, and Teredo to one that is hidden.
-            [0x64, 0xff9b, 0, 0, 0, 0, high, low] | [0x2002, high, low, ..] => inner(high, low),
-            [0x2001, 0, ..] => false,
-            [first, ..] => first >> 13 == 1,
-        },
-    }
 }
 
 #[cfg(test)]

@@ -18,6 +18,8 @@ pub struct SessionControl {
     reader: Mutex<Option<Reader>>,
     /// Nobody is connected: the session waits to be resumed.
     hibernating: AtomicBool,
+    /// The client says that nobody looks at it (XEP-0352).
+    inactive: AtomicBool,
     /// The session's task has finished: queues disposed of, presence sent, table told.
     finished: AtomicBool,
     finish: Notify,
@@ -52,9 +54,9 @@ pub struct Signals {
 pub struct Attach {
     pub socket: Arc<Socket>,
     pub generation: u64,
-    /// The client's `h`, and the id by which it asked.
+    /// The client's `h`, and the id by which it asked unless it has its `<resumed/>` already.
     pub h: u32,
-    pub previd: String,
+    pub previd: Option<String>,
 }
 
 /// Another node asks for the session, as this one.
@@ -100,6 +102,14 @@ impl SessionControl {
 
     pub fn is_hibernating(&self) -> bool {
         self.hibernating.load(Ordering::Relaxed)
+    }
+
+    pub fn is_inactive(&self) -> bool {
+        self.inactive.load(Ordering::Relaxed)
+    }
+
+    pub fn set_inactive(&self, inactive: bool) {
+        self.inactive.store(inactive, Ordering::Relaxed);
     }
 
     pub fn set_hibernating(&self, sleeping: bool) {

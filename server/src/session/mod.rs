@@ -418,6 +418,10 @@ impl Session {
         self.state.lock().end
     }
 
+    pub fn is_connected(&self) -> bool {
+        !self.control.is_hibernating() && self.ended().is_none()
+    }
+
     pub fn last_heard(&self) -> Millis {
         self.last_heard.load(Ordering::Relaxed)
     }

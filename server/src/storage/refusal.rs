@@ -34,6 +34,10 @@ impl Draft {
 }
 
 impl StoreError {
+    pub fn server_stopped() -> StoreError {
+        StoreError::Unavailable("the server has stopped".to_owned())
+    }
+
     pub fn no_account(jid: &BareJid) -> StoreError {
         StoreError::Conflict(format!("there is no account {jid}"))
     }
@@ -97,9 +101,5 @@ impl StoreError {
 
     pub fn closed() -> StoreError {
         StoreError::Unavailable("the store is closed".to_owned())
-    }
-
-    pub fn no_verification() -> StoreError {
-        StoreError::Unavailable("this store keeps secrets and verifies no passwords".to_owned())
     }
 }

@@ -108,6 +108,15 @@ pub enum Write {
         value: Bytes,
         limit_bytes: u64,
     },
+    /// Sets or removes a value only if it is now what was expected; else `Conflict`. `None` is no value.
+    SwapItem {
+        owner: AccountNumber,
+        collection: String,
+        key: String,
+        expected: Option<Bytes>,
+        value: Option<Bytes>,
+        limit_bytes: u64,
+    },
     RemoveItem {
         owner: AccountNumber,
         collection: String,

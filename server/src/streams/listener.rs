@@ -102,6 +102,16 @@ impl Arrival {
         admission: &Admission,
         metrics: &Metrics,
     ) -> Option<(TcpStream, SocketAddr, Permit)> {
+        self.admit_behind(&[], admission, metrics).await
+    }
+
+    /// These proxies of HTTP bring many clients, and are not counted by their address.
+    pub async fn admit_behind(
+        self,
+        proxies: &[Network],
+        admission: &Admission,
+        metrics: &Metrics,
+    ) -> Option<(TcpStream, SocketAddr, Permit)> {
         let Arrival { stream, peer, accepting } = self;
         let refuse = |peer: SocketAddr, bound| {
             metrics.refused(bound);
@@ -113,6 +123,9 @@ impl Arrival {
         let (stream, peer) = received
             .map_err(|error| tracing::debug!(%peer, %error, "no PROXY header where one was due"))
             .ok()?;
+        if proxies.iter().any(|network| network.contains(peer.ip())) {
+            return Some((stream, peer, place));
+        }
         let permit = admission.count_address(place, peer.ip()).map_err(|bound| refuse(peer, bound)).ok()?;
         Some((stream, peer, permit))
     }

@@ -2,6 +2,7 @@
 //! components share the exchange of stanzas, too.
 
 pub mod admission;
+pub mod bosh_socket;
 pub mod bucket;
 pub mod buffers;
 pub mod exchange;
@@ -10,4 +11,5 @@ pub mod memory_socket;
 pub mod proxy_protocol;
 pub mod sender;
 pub mod socket;
+pub mod websocket;
 pub mod xml_stream;

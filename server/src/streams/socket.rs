@@ -14,8 +14,10 @@ use socket2::SockRef;
 use tokio::io::Interest;
 use tokio::net::TcpStream;
 
+use super::bosh_socket::BoshSocket;
 use super::buffers;
 use super::memory_socket::MemorySocket;
+use super::websocket::WebSocket;
 
 /// Plain text that rustls may hold before it has been sent.
 const TLS_BUFFER_BYTES: usize = 64 * 1024;
@@ -29,6 +31,9 @@ pub enum Socket {
     Plain(TcpStream),
     /// The lock is held for one read or write that does not wait.
     Tls(TcpStream, Box<Mutex<Connection>>),
+    /// These two take only whole elements.
+    WebSocket(Box<WebSocket>),
+    Bosh(Box<BoshSocket>),
     /// In memory, for tests that run in paused time.
     Memory(MemorySocket),
     /// Nothing: it was taken away to begin TLS on it.
@@ -44,12 +49,23 @@ impl Socket {
     }
 
     pub fn is_encrypted(&self) -> bool {
-        matches!(self, Socket::Tls(..))
+        match self {
+            Socket::WebSocket(web) => web.below.is_encrypted(),
+            Socket::Bosh(bosh) => bosh.is_encrypted,
+            other => matches!(other, Socket::Tls(..)),
+        }
+    }
+
+    /// Is it one that web pages use?
+    pub fn is_of_page(&self) -> bool {
+        matches!(self, Socket::WebSocket(_) | Socket::Bosh(_))
     }
 
     pub fn peer(&self) -> io::Result<SocketAddr> {
         match self {
             Socket::Plain(stream) | Socket::Tls(stream, _) => stream.peer_addr(),
+            Socket::WebSocket(web) => web.below.peer(),
+            Socket::Bosh(bosh) => Ok(bosh.from_client.peer()),
             Socket::Memory(memory) => Ok(memory.peer()),
             Socket::Closed => Err(closed()),
         }
@@ -64,6 +80,8 @@ impl Socket {
     fn poll_readable(&self, context: &mut Context<'_>) -> Poll<io::Result<()>> {
         match self {
             Socket::Plain(stream) | Socket::Tls(stream, _) => stream.poll_read_ready(context),
+            Socket::WebSocket(web) => web.below.poll_readable(context),
+            Socket::Bosh(bosh) => bosh.from_client.poll_readable(context),
             Socket::Memory(memory) => memory.poll_readable(context),
             Socket::Closed => Poll::Ready(Err(closed())),
         }
@@ -72,6 +90,8 @@ impl Socket {
     pub async fn writable(&self) -> io::Result<()> {
         match self {
             Socket::Plain(stream) | Socket::Tls(stream, _) => stream.writable().await,
+            Socket::WebSocket(web) => Box::pin(web.below.writable()).await,
+            Socket::Bosh(bosh) => bosh.to_client.writable().await,
             Socket::Memory(memory) => memory.writable().await,
             Socket::Closed => Err(closed()),
         }
@@ -82,6 +102,8 @@ impl Socket {
         match self {
             Socket::Plain(stream) => read_plain(stream, buffer),
             Socket::Tls(stream, connection) => read_tls(stream, &mut connection.lock(), buffer),
+            Socket::WebSocket(web) => web.try_read(buffer),
+            Socket::Bosh(bosh) => bosh.from_client.try_read(buffer),
             Socket::Memory(memory) => memory.try_read(buffer),
             Socket::Closed => Err(closed()),
         }
@@ -102,6 +124,8 @@ impl Socket {
                     (Err(e), _) => Err(e),
                 }
             }
+            Socket::WebSocket(web) => web.try_write(bytes),
+            Socket::Bosh(bosh) => Ok(bosh.to_client.write(bytes)),
             Socket::Memory(memory) => memory.try_write(bytes),
             Socket::Closed => Err(closed()),
         }
@@ -111,6 +135,8 @@ impl Socket {
     fn try_flush(&self) -> io::Result<()> {
         match self {
             Socket::Tls(stream, connection) => write_tls(stream, &mut connection.lock()),
+            Socket::WebSocket(web) => web.send(&[]),
+            Socket::Bosh(bosh) => bosh.to_client.try_flush(),
             Socket::Plain(_) | Socket::Memory(_) | Socket::Closed => Ok(()),
         }
     }
@@ -146,6 +172,8 @@ impl Socket {
             Socket::Plain(stream) | Socket::Tls(stream, _) => {
                 let _ = SockRef::from(stream).shutdown(std::net::Shutdown::Write);
             }
+            Socket::WebSocket(web) => web.close(),
+            Socket::Bosh(bosh) => bosh.to_client.close(),
             Socket::Memory(memory) => memory.close(),
             Socket::Closed => {}
         }
@@ -167,6 +195,8 @@ impl Socket {
                 let mut buffer = buffers::read_buffer();
                 let read = match self {
                     Socket::Plain(stream) | Socket::Tls(stream, _) => stream.try_read(&mut buffer),
+                    Socket::WebSocket(web) => web.below.try_read(&mut buffer),
+                    Socket::Bosh(bosh) => bosh.from_client.try_read(&mut buffer),
                     Socket::Memory(memory) => memory.try_read(&mut buffer),
                     Socket::Closed => Err(closed()),
                 };

@@ -79,6 +79,9 @@ words! {
         ItemBytes = "item_bytes",
         Subscribers = "subscribers",
         PublishesPerSecond = "publishes_per_second",
+        Due = "due",
+        Sessions = "sessions",
+        StreamsPerAccount = "streams_per_account",
     }
 }
 

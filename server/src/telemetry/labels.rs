@@ -2,7 +2,6 @@
 
 use xmpp_core::{Condition, Kind, StreamCondition};
 
-use crate::config::Mechanism;
 use crate::config::words::words;
 use crate::storage::cache::{CacheAction, CacheOutcome};
 use crate::storage::{Operation, Plugin, Pooled};
@@ -56,6 +55,24 @@ macro_rules! label {
     };
 }
 pub(super) use label;
+
+words! {
+    /// A SASL mechanism: those that can be configured, and those that tokens and directories bring.
+    pub enum Mechanism {
+        ScramSha512Plus = "SCRAM-SHA-512-PLUS",
+        ScramSha256Plus = "SCRAM-SHA-256-PLUS",
+        ScramSha1Plus = "SCRAM-SHA-1-PLUS",
+        ScramSha512 = "SCRAM-SHA-512",
+        ScramSha256 = "SCRAM-SHA-256",
+        ScramSha1 = "SCRAM-SHA-1",
+        Plain = "PLAIN",
+        TokenExporter = "HT-SHA-256-EXPR",
+        TokenEndPoint = "HT-SHA-256-ENDP",
+        Token = "HT-SHA-256-NONE",
+        OAuthBearer = "OAUTHBEARER",
+        Anonymous = "ANONYMOUS",
+    }
+}
 
 words! {
     /// How an attempt to log in ended.

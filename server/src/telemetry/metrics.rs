@@ -18,14 +18,14 @@ use super::bound::Bound;
 use super::cluster::ClusterMetrics;
 use super::events::EventMetrics;
 use super::instruments::{Counter, Gauge, Histogram, Per};
-use super::labels::{Login, Queue, SessionState, StoreFailure};
+use super::labels::{Login, Mechanism, Queue, SessionState, StoreFailure};
 use super::page::{self, Page};
 use super::plugins::Plugins;
 use super::pubsub::PubsubMetrics;
+use super::push::PushMetrics;
 use super::remote::RemoteMetrics;
 use super::rooms::RoomMetrics;
 use super::{otlp, process};
-use crate::config::Mechanism;
 use crate::storage::cache::{CacheAction, CacheOutcome};
 use crate::storage::{CacheWatch, ColdUsage, Crowded, Operation, Plugin, Pooled, StoreError, StoreObserver};
 
@@ -71,6 +71,7 @@ pub struct Metrics {
     pub remote: RemoteMetrics,
     pub rooms: RoomMetrics,
     pub pubsub: PubsubMetrics,
+    pub push: PushMetrics,
     pub spans_exported: Counter,
     pub spans_lost: Counter,
     /// When each certificate expires, in seconds since 1970, by its file.
@@ -109,6 +110,7 @@ impl Default for Metrics {
             remote: RemoteMetrics::default(),
             rooms: RoomMetrics::default(),
             pubsub: PubsubMetrics::default(),
+            push: PushMetrics::default(),
             spans_exported: Counter::default(),
             spans_lost: Counter::default(),
             certificate_expiry: Mutex::default(),
@@ -266,6 +268,7 @@ impl Collector for Metrics {
         self.remote.write_metrics(&mut page)?;
         self.rooms.write_metrics(&mut page)?;
         self.pubsub.write_metrics(&mut page)?;
+        self.push.write_metrics(&mut page)?;
         self.store(&mut page)?;
         self.cold_archive(&mut page)?;
         self.events.write_metrics(&mut page)?;

@@ -22,6 +22,7 @@ mod page;
 pub mod plugins;
 mod process;
 pub mod pubsub;
+pub mod push;
 pub mod remote;
 pub mod rooms;
 pub mod traces;

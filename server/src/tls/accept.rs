@@ -51,11 +51,13 @@ impl Tls {
         &self,
         socket: TcpStream,
         within: Duration,
-    ) -> Result<TlsStream<TcpStream>, AcceptError> {
+    ) -> Result<(TlsStream<TcpStream>, TlsInfo), AcceptError> {
         let shake_hands = async {
             let start = LazyConfigAcceptor::new(Acceptor::default(), socket).await?;
             let (_, identity) = self.identity(&start.client_hello(), None);
-            Ok(start.into_stream(identity.https.clone()).await?)
+            let stream = start.into_stream(identity.https.clone()).await?;
+            let info = info(stream.get_ref().1, &identity)?;
+            Ok((stream, info))
         };
         timeout(within, Box::pin(shake_hands)).await.unwrap_or(Err(AcceptError::TimedOut))
     }
@@ -79,13 +81,17 @@ impl Tls {
         let config = if direct { &identity.direct } else { &identity.starttls };
         let (socket, connection) = start.into_stream(config.clone()).await?.into_inner();
 
-        let version_1_3 = connection.protocol_version() == Some(ProtocolVersion::TLSv1_3);
-        // On TLS 1.2 it is defined with the extended master secret only, and no mechanism uses it there.
-        let exporter = if version_1_3 { exporter(&connection)? } else { None };
-        let server_end_point = identity.certificate.end_point.clone();
-        let info = TlsInfo { version_1_3, exporter, server_end_point };
+        let info = info(&connection, &identity)?;
         Ok(Accepted { socket, connection, info, sni })
     }
+}
+
+fn info(connection: &ServerConnection, identity: &Identity) -> Result<TlsInfo, AcceptError> {
+    let version_1_3 = connection.protocol_version() == Some(ProtocolVersion::TLSv1_3);
+    // On TLS 1.2 it is defined with the extended master secret only, and no mechanism uses it there.
+    let exporter = if version_1_3 { exporter(connection)? } else { None };
+    let server_end_point = identity.certificate.end_point.clone();
+    Ok(TlsInfo { ends_at_proxy: false, version_1_3, exporter, server_end_point })
 }
 
 fn exporter(connection: &ServerConnection) -> Result<Option<[u8; 32]>, AcceptError> {

@@ -31,7 +31,7 @@ impl PublicUrl {
     /// The beginning of each URL, without a slash at its end.
     pub fn base(&self, configured: Option<&Uri>, domain: &str) -> String {
         if let Some(base) = configured {
-            return base.as_str().trim_end_matches('/').to_owned();
+            return base.base().to_owned();
         }
         // RFC 3986 section 3.2.2, as the XEP's section 4 wants it: ASCII.
         let host = idna::domain_to_ascii(domain).unwrap_or_else(|_| domain.to_owned());

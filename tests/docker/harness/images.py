@@ -20,6 +20,7 @@ def build_meerkat():
         context = Path(folder)
         shutil.copytree(REPOSITORY / "docker", context / "docker", ignore=shutil.ignore_patterns("binaries"))
         shutil.copy(REPOSITORY / "Cargo.lock", context)
+        subprocess.run([REPOSITORY / "docker/fetch-web-client", "--package", context / "docker"], check=True)
         binaries = context / "docker/binaries" / machine
         binaries.mkdir(parents=True)
         server = Path(os.environ["MEERKAT_BIN"])

@@ -11,7 +11,7 @@ use xmpp_core::sasl::{
 fuzz_target!(|data: &[u8]| {
     let [choice, messages @ ..] = data else { return };
     let mechanism = Mechanism::ALL[usize::from(*choice) % Mechanism::ALL.len()];
-    let tls = TlsInfo { version_1_3: true, exporter: Some([7; 32]), server_end_point: Some(vec![8; 32]) };
+    let tls = TlsInfo { ends_at_proxy: false, version_1_3: true, exporter: Some([7; 32]), server_end_point: Some(vec![8; 32]) };
     let channel =
         Channel { tls: (choice & 0x80 != 0).then_some(&tls), plain_without_tls: choice & 0x40 != 0 };
     let credentials = Credentials::Secrets(vec![ScramHash::Sha1, ScramHash::Sha256, ScramHash::Sha512]);

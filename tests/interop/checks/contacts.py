@@ -55,7 +55,7 @@ async def subscription_both_ways(fixture):
         assert await _items(balcony) == {romeo.jid: "both"}
         # slixmpp's own book of it.
         assert orchard.xmpp.client_roster[juliet.jid]["subscription"] == "both"
-        assert "balcony" in orchard.xmpp.client_roster.presence(juliet.jid)
+        assert balcony.jid.partition("/")[2] in orchard.xmpp.client_roster.presence(juliet.jid)
 
         await balcony.appear(show="away")
         await orchard.sees_presence(balcony.jid, show="away")

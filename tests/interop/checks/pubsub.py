@@ -1,13 +1,16 @@
 """Encryption, avatars and bookmarks over the nodes of accounts (XEP-0163)."""
 import asyncio
+import hashlib
 import shutil
 import tempfile
 from pathlib import Path
 
 from harness.screens import Profanity
 from harness.server import DOMAIN
+from harness.slix import Slixmpp
 
 from . import check
+from .contacts import befriend
 from .rooms import last_line_of
 
 
@@ -44,7 +47,13 @@ async def an_encrypted_conversation(fixture):
 
 @check
 async def the_library_of_gajim_with_bookmarks_and_avatars(fixture):
-    """nbxmpp writes bookmarks and a photo in the old ways, and reads them in the new ones."""
-    romeo, server = await fixture.account("romeo"), fixture.server
-    return await last_line_of(Path(__file__).parent.parent / "nbxmpp_pep.py", f"{server.address}:{server.starttls}",
-                              romeo.user, DOMAIN, romeo.password, server.certificates.certificate)
+    """nbxmpp writes bookmarks and a photo in the old ways, and reads them in the new ones. slixmpp sees its avatar."""
+    (romeo, juliet), server = await fixture.accounts("romeo", "juliet"), fixture.server
+    async with Slixmpp(server, romeo, "orchard") as orchard, Slixmpp(server, juliet, "balcony") as balcony:
+        await befriend(orchard, balcony)
+        said = await last_line_of(Path(__file__).parent.parent / "nbxmpp_pep.py", f"{server.address}:{server.starttls}",
+                                  romeo.user, DOMAIN, romeo.password, server.certificates.certificate)
+        balcony.xmpp.register_plugin("xep_0084")
+        answer = await balcony.xmpp["xep_0084"].retrieve_avatar(romeo.jid, hashlib.sha1(b"a face").hexdigest())
+        assert (seen := answer["pubsub"]["items"]["item"]["avatar_data"]["value"]) == b"a face"
+    return f"{said}; slixmpp sees {seen}"

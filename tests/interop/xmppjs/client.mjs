@@ -26,7 +26,9 @@ const xmpp = client({ service, domain, username, password, resource, timeout: 10
 xmpp.on("online", (jid) => tell({ event: "online", jid: jid.toString() }));
 xmpp.on("disconnect", () => tell({ event: "disconnect" }));
 xmpp.on("stanza", (stanza) => tell({ event: "stanza", xml: stanza.toString() }));
-xmpp.on("nonza", (element) => element.is("enabled", "urn:xmpp:sm:3") && tell({ event: "managed" }));
+xmpp.on("nonza", (element) => {
+  if (element.is("enabled") || element.getChild("bound")?.getChild("enabled")) tell({ event: "managed" });
+});
 xmpp.on("error", (error) => tell({ event: "error", text: String(error) }));
 xmpp.streamManagement.on("resumed", () => tell({ event: "resumed" }));
 

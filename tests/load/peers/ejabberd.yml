@@ -9,6 +9,7 @@ registration_timeout: infinity
 listen:
   - {port: @PORT@, ip: "@ADDRESS@", module: ejabberd_c2s, starttls: true, max_stanza_size: 262144, access: all}
   - {port: @DIRECT@, ip: "@ADDRESS@", module: ejabberd_c2s, tls: true, max_stanza_size: 262144, access: all}
+  - {port: @HTTP@, ip: "@ADDRESS@", module: ejabberd_http, request_handlers: {/ws-xmpp: ejabberd_http_ws}}
 shaper_rules:
   max_user_sessions: 10
   max_user_offline_messages: 5000

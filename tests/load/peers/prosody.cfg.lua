@@ -8,11 +8,12 @@ interfaces = { "127.0.0.1" }
 c2s_ports = { @PORT@ }
 c2s_direct_tls_ports = { @DIRECT@ }
 s2s_ports = { }
-http_ports = { }
+http_ports = { @HTTP@ }
+http_paths = { websocket = "/ws-xmpp" }
 https_ports = { }
 modules_enabled = {
   "roster"; "saslauth"; "tls"; "disco"; "blocklist"; "carbons"; "private"; "smacks"; "vcard"; "csi_simple";
-  "ping"; "register"; "time"; "uptime"; "version"; "lastactivity"; "posix"; "offline"; @MAM@ @PEP@
+  "ping"; "register"; "time"; "uptime"; "version"; "lastactivity"; "posix"; "offline"; "websocket"; @MAM@ @PEP@
 }
 @ARCHIVE@
 modules_disabled = { "s2s"; "s2s_auth_certs" }

@@ -77,6 +77,7 @@ class Server:
         """`archive`: where one is kept, if it is; `streamed`: events go to a Kafka. A database or broker beside the
         server gets the tool's core."""
         self.kind, self.folder, self.port, self.direct = kind, folder / kind, port, port + 1
+        self.http = port + 5
         self.core, self.other_core = cores
         self.save, self.archive, self.binaries, self.tool = save, archive, binaries, binaries / "meerkat-load"
         self.database, self.broker, self.streamed, self.pep = None, None, streamed, pep
@@ -125,7 +126,7 @@ class Server:
         return getattr(self, self.kind)(configuration)
 
     def fill(self, text):
-        values = {"DIR": self.folder, "ADDRESS": self.address, "PORT": self.port, "DIRECT": self.direct,
+        values = {"DIR": self.folder, "ADDRESS": self.address, "PORT": self.port, "DIRECT": self.direct, "HTTP": self.http,
                   "SAVE": self.save, "CERTIFICATE": self.paths["crt"], "KEY": self.paths["key"],
                   "PEM": self.paths["pem"], "ARCHIVE": ARCHIVES[self.kind][self.archive],
                   "MAM": '"mam";' if self.archive else "", "MUC_MAM": '"muc_mam"' if self.archive else "",

@@ -26,6 +26,9 @@ pub struct Target {
     /// Resume TLS sessions where the server allows it.
     #[arg(long)]
     pub tls_resume: bool,
+    /// Speak WebSocket (RFC 7395) at this path; with `--tls direct` over HTTPS.
+    #[arg(long, value_name = "PATH")]
+    pub websocket: Option<String>,
     #[arg(long, value_enum, default_value_t = Mechanism::Auto)]
     pub mechanism: Mechanism,
     /// Accounts are PREFIX0, PREFIX1, ... and all have the same password.
@@ -118,6 +121,8 @@ pub enum Mechanism {
     #[value(name = "scram-sha-1")]
     ScramSha1,
     Plain,
+    /// SASL2 with Bind 2: PLAIN once, and from then on the token that it gave (XEP-0484).
+    Fast,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]

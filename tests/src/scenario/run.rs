@@ -71,7 +71,7 @@ fn failure(scenario: &Scenario, line: &Line, reason: String, transcript: &[Strin
 
 impl Run {
     async fn begin(scenario: &Scenario, nodes: usize) -> Result<Run, String> {
-        let server = TestServer::new(configuration(&scenario.config.1)?, nodes).await?;
+        let server = Box::pin(TestServer::new(configuration(&scenario.config.1)?, nodes)).await?;
         let mut roles = BTreeMap::new();
         for part in &scenario.cast {
             if let Some(account) = &part.account {

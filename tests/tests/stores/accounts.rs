@@ -1,6 +1,6 @@
 //! Accounts, their secrets, bans and last logout; what is shared.
 
-use server::storage::{Account, Authentication, Secrets, StoreError, Write, Written};
+use server::storage::{Account, Secrets, StoreError, Write, Written};
 use xmpp_core::sasl::{ScramHash, ScramSecret};
 
 use crate::fixture::{Fixture, bare, secret};
@@ -15,7 +15,6 @@ crate::on_every_store![
     the_last_logout_is_remembered,
     a_shared_secret_is_the_first_one_proposed,
     what_is_missing_is_refused,
-    passwords_are_not_verified_where_secrets_are_kept,
 ];
 
 async fn an_account_is_made_once(fixture: Fixture) {
@@ -150,10 +149,4 @@ async fn what_is_missing_is_refused(fixture: Fixture) {
         let refused = fixture.write(write.clone()).await;
         assert!(matches!(refused, Err(StoreError::Conflict(_))), "{write:?}: {refused:?}");
     }
-}
-
-async fn passwords_are_not_verified_where_secrets_are_kept(fixture: Fixture) {
-    assert_eq!(fixture.store.authentication("example.com"), Authentication::Secrets);
-    let answer = fixture.store.verify(&bare("romeo@example.com"), "pencil").await;
-    assert!(matches!(answer, Err(StoreError::Unavailable(_))));
 }

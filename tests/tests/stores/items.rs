@@ -5,7 +5,7 @@ use server::storage::refusal::KEY_BYTES;
 use server::storage::{AccountNumber, StoreError, Write, Written};
 use xmpp_core::Jid;
 
-use crate::fixture::Fixture;
+use crate::fixture::{Fixture, bare};
 
 crate::on_every_store![
     a_block_list_says_what_changed,
@@ -14,6 +14,8 @@ crate::on_every_store![
     a_collection_is_bounded_in_bytes,
     shared_values_go_the_oldest_first,
     a_shared_value_is_swapped_by_who_knows_it,
+    a_value_is_swapped_by_who_knows_it,
+    a_login_finds_its_item_and_a_walk_all_owners,
     an_account_takes_its_values_with_it,
     long_keys_are_refused_alike,
 ];
@@ -183,4 +185,36 @@ async fn an_account_takes_its_values_with_it(fixture: Fixture) {
         assert_eq!(fixture.store.last_logout(owner).await, Ok(None));
     }
     assert!(matches!(fixture.write(set(romeo, "prefs", b"", 1000)).await, Err(StoreError::Conflict(_))));
+}
+
+async fn a_value_is_swapped_by_who_knows_it(fixture: Fixture) {
+    let owner = fixture.create("romeo@example.com").await;
+    let swap = |expected: Option<&'static str>, value: Option<&'static str>| Write::SwapItem {
+        owner,
+        collection: "device".into(),
+        key: "phone".into(),
+        expected: expected.map(Bytes::from),
+        value: value.map(Bytes::from),
+        limit_bytes: 100,
+    };
+    for (before, after) in [(None, Some("1")), (Some("1"), Some("2")), (Some("2"), None)] {
+        let both = tokio::join!(fixture.write(swap(before, after)), fixture.write(swap(before, after)));
+        assert!(
+            matches!(both, (Ok(_), Err(StoreError::Conflict(_))) | (Err(StoreError::Conflict(_)), Ok(_))),
+            "{both:?}"
+        );
+        assert_eq!(fixture.store.item(owner, "device", "phone").await, Ok(after.map(Bytes::from)));
+    }
+}
+
+async fn a_login_finds_its_item_and_a_walk_all_owners(fixture: Fixture) {
+    let (romeo, owner) = (bare("romeo@example.com"), fixture.create("romeo@example.com").await);
+    fixture.create("juliet@example.com").await;
+    assert_eq!(fixture.store.login_item(&romeo, "private", "a").await, Ok(None));
+    fixture.done(set(owner, "a", b"1", 100)).await;
+    fixture.done(set(owner, "b", b"2", 100)).await;
+    let item = fixture.store.login_item(&romeo, "private", "a").await.expect("reads").expect("is there");
+    assert_eq!((item.owner, item.banned, &item.value[..]), (owner, false, &b"1"[..]));
+    assert_eq!(fixture.store.owners("private", AccountNumber(0), 10).await, Ok(vec![(owner, romeo)]));
+    assert_eq!(fixture.store.owners("private", owner, 10).await, Ok(vec![]));
 }

@@ -100,18 +100,27 @@ async fn nothing_else_is_there() {
     }
 }
 
-/// XEP-0156: both forms, for pages of other hosts too; and no way to connect that is not there.
+/// XEP-0156: both forms, for pages of other hosts too.
 #[tokio::test]
 async fn host_meta_lists_what_is_there() {
     let fixture = Fixture::new().await;
     let xrd = fixture.get("/.well-known/host-meta", &[]).await;
     assert_eq!((xrd.status, xrd.header("access-control-allow-origin")), (200, Some("*")));
     assert_eq!(xrd.header("content-type"), Some("application/xrd+xml; charset=utf-8"));
-    assert!(
-        xrd.text().contains("<XRD xmlns='http://docs.oasis-open.org/ns/xri/xrd-1.0'/>"),
-        "{}",
-        xrd.text()
-    );
     let jrd = fixture.get("/.well-known/host-meta.json", &[]).await;
-    assert_eq!((jrd.header("content-type"), jrd.text()), (Some("application/json"), r#"{"links":[]}"#));
+    assert_eq!(jrd.header("content-type"), Some("application/json"));
+    let jrd: serde_json::Value = serde_json::from_str(jrd.text()).expect("JSON");
+    let links = jrd["links"].as_array().expect("links");
+    assert_eq!(links.len(), 2);
+    for (link, (kind, scheme, path)) in
+        links.iter().zip([("websocket", "wss:", "/ws-xmpp"), ("xbosh", "https:", "/http-bind")])
+    {
+        let href = link["href"].as_str().expect("a URL");
+        assert!(href.starts_with(scheme) && href.ends_with(path), "{href}");
+        assert!(
+            xrd.text().contains(&format!("<Link rel='urn:xmpp:alt-connections:{kind}' href='{href}'/>")),
+            "{}",
+            xrd.text()
+        );
+    }
 }

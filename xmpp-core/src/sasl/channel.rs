@@ -30,6 +30,7 @@ impl BindingType {
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct TlsInfo {
     pub version_1_3: bool,
+    pub ends_at_proxy: bool,
     /// 32 bytes of keying material for the label `EXPORTER-Channel-Binding` and an empty context
     /// (RFC 9266 section 2). `None` where TLS ends before this server.
     pub exporter: Option<[u8; 32]>,
@@ -39,6 +40,16 @@ pub struct TlsInfo {
 }
 
 impl TlsInfo {
+    /// TLS that ends at a proxy: nothing more is known of it.
+    pub fn of_proxy() -> TlsInfo {
+        TlsInfo { ends_at_proxy: true, ..TlsInfo::default() }
+    }
+
+    /// As XEP-0515 writes it.
+    pub(crate) fn version(&self) -> Option<&'static str> {
+        (!self.ends_at_proxy).then_some(if self.version_1_3 { "0304" } else { "0303" })
+    }
+
     /// The data to bind to, if this channel has that type.
     ///
     /// On TLS 1.2 there is none: a client that sees `-PLUS` there chooses `tls-unique`, which rustls

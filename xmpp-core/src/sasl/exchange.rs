@@ -1,4 +1,4 @@
-//! One SASL exchange, whatever its mechanism, from `<auth/>` to success or failure.
+//! One exchange of a mechanism that proves a password, from `<auth/>` to success or failure.
 //!
 //! ```text
 //!              respond            answer             respond
@@ -141,6 +141,10 @@ impl Exchange {
                 let message = PlainMessage::parse(message)?;
                 (username, authzid) = (message.username, message.authzid);
                 self.state = State::AskedPlain(message.password);
+            }
+            // They are one message each, which the stream reads.
+            Mechanism::Token(_) | Mechanism::OAuthBearer | Mechanism::Anonymous => {
+                return Err(AuthError::InvalidMechanism);
             }
         }
         Ok(Step::Ask { username, authzid })

@@ -1,4 +1,5 @@
-//! The server's side of SASL (RFC 6120 section 6): SCRAM with its `-PLUS` variants, and PLAIN.
+//! The server's side of SASL (RFC 6120 section 6): SCRAM with its `-PLUS` variants, PLAIN, hashed tokens, OAUTHBEARER
+//! and ANONYMOUS.
 //!
 //! An [`Exchange`] takes what the client says and answers with a [`Step`]: it asks for the account's
 //! secret, challenges, is done, or has failed. It looks nothing up, and nonces are given to it. What
@@ -8,9 +9,11 @@ mod channel;
 mod error;
 mod exchange;
 mod hash;
+mod hashed_token;
 #[cfg(target_arch = "x86_64")]
 mod lanes;
 mod mechanism_adapter;
+pub(crate) mod oauthbearer;
 mod offer;
 mod plain;
 mod prepared;
@@ -22,6 +25,7 @@ pub use channel::{BindingType, TlsInfo};
 pub use error::{AuthError, SaslFailure};
 pub use exchange::{Exchange, PasswordCheck, Step};
 pub use hash::ScramHash;
+pub use hashed_token::TokenProof;
 pub use mechanism_adapter::InHand;
 pub use offer::{Channel, Credentials, Offer};
 pub use plain::Password;
@@ -35,10 +39,16 @@ pub enum Mechanism {
     Scram { hash: ScramHash, plus: bool },
     /// RFC 4616.
     Plain,
+    /// The hashed token of a device (XEP-0484), bound to the channel or not.
+    Token(Option<BindingType>),
+    /// RFC 7628.
+    OAuthBearer,
+    /// RFC 4505, XEP-0175.
+    Anonymous,
 }
 
 impl Mechanism {
-    /// All of them in the order in which a server prefers them.
+    /// All of those that prove a password, in the order in which a server prefers them.
     pub const ALL: [Mechanism; 7] = [
         Mechanism::Scram { hash: ScramHash::Sha512, plus: true },
         Mechanism::Scram { hash: ScramHash::Sha256, plus: true },
@@ -59,6 +69,11 @@ impl Mechanism {
             Mechanism::Scram { hash: ScramHash::Sha256, plus: false } => "SCRAM-SHA-256",
             Mechanism::Scram { hash: ScramHash::Sha1, plus: false } => "SCRAM-SHA-1",
             Mechanism::Plain => "PLAIN",
+            Mechanism::Token(Some(BindingType::TlsExporter)) => "HT-SHA-256-EXPR",
+            Mechanism::Token(Some(BindingType::TlsServerEndPoint)) => "HT-SHA-256-ENDP",
+            Mechanism::Token(None) => "HT-SHA-256-NONE",
+            Mechanism::OAuthBearer => "OAUTHBEARER",
+            Mechanism::Anonymous => "ANONYMOUS",
         }
     }
 
@@ -70,8 +85,12 @@ impl Mechanism {
     pub fn hash(self) -> Option<ScramHash> {
         match self {
             Mechanism::Scram { hash, .. } => Some(hash),
-            Mechanism::Plain => None,
+            _ => None,
         }
+    }
+
+    pub fn is_token(self) -> bool {
+        matches!(self, Mechanism::Token(_))
     }
 
     pub fn is_plus(self) -> bool {

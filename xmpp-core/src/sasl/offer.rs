@@ -12,8 +12,12 @@ pub enum Credentials {
     /// It hands out secrets of these hashes. The first is also the one that a fake has for PLAIN: name
     /// the one that a real account would be checked with.
     Secrets(Vec<ScramHash>),
-    /// It only checks a password or token that it is shown (HTTP, JWT, LDAP): PLAIN alone serves.
+    /// It only checks a password that it is shown (HTTP, LDAP): PLAIN alone serves.
     Verify,
+    /// It checks tokens that another service has signed: as passwords of PLAIN, or by OAUTHBEARER.
+    Bearer,
+    /// It has guests, who prove nothing.
+    Anonymous,
 }
 
 /// The channel that a stream runs on.
@@ -34,6 +38,8 @@ pub struct Offer {
     plain_needs_tls: bool,
     /// SCRAM's challenge says what was offered (XEP-0474).
     is_protected: bool,
+    tls_version: Option<&'static str>,
+    has_tokens: bool,
 }
 
 impl Offer {
@@ -46,12 +52,20 @@ impl Offer {
             bindings: Vec::new(),
             plain_needs_tls: false,
             is_protected: true,
+            tls_version: channel.tls.and_then(TlsInfo::version),
+            has_tokens: false,
         };
-        for mechanism in configured.iter().copied().filter(|mechanism| credentials.serve(*mechanism)) {
+        for mechanism in [Mechanism::Anonymous, Mechanism::OAuthBearer]
+            .iter()
+            .chain(configured)
+            .copied()
+            .filter(|mechanism| credentials.serve(*mechanism))
+        {
             let allowed = match mechanism {
                 Mechanism::Scram { plus: true, .. } => !bindings.is_empty(),
-                Mechanism::Scram { plus: false, .. } => true,
-                Mechanism::Plain => plain_allowed,
+                Mechanism::Scram { plus: false, .. } | Mechanism::Anonymous => true,
+                Mechanism::Plain | Mechanism::OAuthBearer => plain_allowed,
+                Mechanism::Token(_) => false,
             };
             if allowed && !offer.mechanisms.contains(&mechanism) {
                 offer.mechanisms.push(mechanism);
@@ -71,7 +85,14 @@ impl Offer {
     #[cfg(test)]
     pub(crate) fn of(mechanisms: &[Mechanism], bindings: &[(BindingType, &[u8])]) -> Offer {
         let bindings = bindings.iter().map(|(binding, data)| (*binding, data.to_vec())).collect();
-        Offer { mechanisms: mechanisms.to_vec(), bindings, plain_needs_tls: false, is_protected: true }
+        Offer {
+            mechanisms: mechanisms.to_vec(),
+            bindings,
+            plain_needs_tls: false,
+            is_protected: true,
+            tls_version: None,
+            has_tokens: false,
+        }
     }
 
     /// For clients that fail on attributes that they do not know, which RFC 5802 section 5.1 tells them to ignore.
@@ -81,6 +102,19 @@ impl Offer {
 
     pub(crate) fn is_protected(&self) -> bool {
         self.is_protected
+    }
+
+    pub fn with_tokens(self, has_tokens: bool) -> Offer {
+        Offer { has_tokens, ..self }
+    }
+
+    /// The mechanisms of XEP-0484, which are offered apart from the others.
+    pub fn tokens(&self) -> impl Iterator<Item = Mechanism> + '_ {
+        self.bindings().map(Some).chain([None]).filter(|_| self.has_tokens).map(Mechanism::Token)
+    }
+
+    pub fn find_token(&self, name: &str) -> Option<Mechanism> {
+        self.tokens().find(|mechanism| mechanism.name() == name)
     }
 
     pub fn mechanisms(&self) -> &[Mechanism] {
@@ -98,9 +132,11 @@ impl Offer {
 
     /// The mechanism of an `<auth mechanism='...'/>`, if this stream offers it.
     pub fn find(&self, name: &str) -> Result<Mechanism, AuthError> {
-        match Mechanism::from_name(name) {
-            Some(mechanism) if self.mechanisms.contains(&mechanism) => Ok(mechanism),
-            Some(Mechanism::Plain) if self.plain_needs_tls => Err(AuthError::EncryptionRequired),
+        match self.mechanisms.iter().find(|mechanism| mechanism.name() == name) {
+            Some(mechanism) => Ok(*mechanism),
+            None if name == Mechanism::Plain.name() && self.plain_needs_tls => {
+                Err(AuthError::EncryptionRequired)
+            }
             _ => Err(AuthError::InvalidMechanism),
         }
     }
@@ -113,7 +149,7 @@ impl Offer {
     }
 
     /// The `h` attribute of XEP-0474 section 5.1: what was announced, in the order of its bytes, so
-    /// that a client finds out when somebody on the way took something away.
+    /// that a client finds out when somebody on the way took something away. Behind it the `t` of XEP-0515.
     pub(crate) fn downgrade_protection(&self, hash: ScramHash) -> String {
         let mut text = sorted(self.mechanisms.iter().map(|mechanism| mechanism.name()));
         if !self.bindings.is_empty() {
@@ -121,6 +157,7 @@ impl Offer {
             text.push_str(&sorted(self.bindings().map(BindingType::name)));
         }
         BASE64.encode(hash.digest(text.as_bytes()))
+            + &self.tls_version.map(|version| format!(",t={version}")).unwrap_or_default()
     }
 }
 
@@ -130,6 +167,11 @@ impl Credentials {
             (Credentials::Secrets(hashes), Mechanism::Scram { hash, .. }) => hashes.contains(&hash),
             (Credentials::Secrets(hashes), Mechanism::Plain) => !hashes.is_empty(),
             (Credentials::Verify, mechanism) => mechanism == Mechanism::Plain,
+            (Credentials::Bearer, mechanism) => {
+                matches!(mechanism, Mechanism::Plain | Mechanism::OAuthBearer)
+            }
+            (Credentials::Anonymous, mechanism) => mechanism == Mechanism::Anonymous,
+            (Credentials::Secrets(_), _) => false,
         }
     }
 }
@@ -145,7 +187,12 @@ mod tests {
     use super::*;
 
     fn tls(version_1_3: bool) -> TlsInfo {
-        TlsInfo { version_1_3, exporter: Some([1; 32]), server_end_point: Some(vec![2; 32]) }
+        TlsInfo {
+            ends_at_proxy: false,
+            version_1_3,
+            exporter: Some([1; 32]),
+            server_end_point: Some(vec![2; 32]),
+        }
     }
 
     fn names(offer: &Offer) -> Vec<&'static str> {
@@ -199,7 +246,7 @@ mod tests {
         assert_eq!(offered.find("PLAIN"), Err(AuthError::InvalidMechanism));
     }
 
-    /// The example of XEP-0474 section 5.3.
+    /// The example of XEP-0474 section 5.3, as XEP-0515 has it.
     #[test]
     fn downgrade_protection_of_the_specification() {
         let configured = [true, false].map(|plus| Mechanism::Scram { hash: ScramHash::Sha1, plus });
@@ -207,6 +254,6 @@ mod tests {
         let tls = tls(true);
         let offer =
             Offer::new(&configured, &credentials, Channel { tls: Some(&tls), plain_without_tls: false });
-        assert_eq!(offer.downgrade_protection(ScramHash::Sha1), "G6k/rBLDqgOhRRaCuuatSDFkJ08=");
+        assert_eq!(offer.downgrade_protection(ScramHash::Sha1), "G6k/rBLDqgOhRRaCuuatSDFkJ08=,t=0304");
     }
 }

@@ -79,6 +79,11 @@ impl ScramSecret {
         passwords.iter().filter_map(secret).collect()
     }
 
+    /// Of the SaltedPassword that a client has made (XEP-0480).
+    pub(crate) fn of_salted(hash: ScramHash, salted: &[u8], salt: &[u8], iterations: u32) -> ScramSecret {
+        ScramSecret::new((hash, salt, iterations), ScramKeys::of(hash, salted), None)
+    }
+
     fn new(
         (hash, salt, iterations): (ScramHash, &[u8], u32),
         ScramKeys { stored_key, server_key }: ScramKeys,

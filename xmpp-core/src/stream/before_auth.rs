@@ -4,17 +4,20 @@ use std::sync::Arc;
 
 use crate::jid::{BareJid, Jid, prepare_domain};
 use crate::ns;
-use crate::sasl::{Channel, Offer};
+use crate::sasl::{AuthError, Channel, Credentials, Offer};
 use crate::stanza::{Kind, Stanza, Type};
 use crate::stanza_error::{Condition, StanzaError};
 use crate::stream::bind::ExpectBind;
 use crate::stream::core::Core;
 use crate::stream::header::{ResponseHeader, is_supported_version, language_tag};
-use crate::stream::login::Login;
+use crate::stream::login::{Login, failure};
 use crate::stream::{Action, Chance, Host, StartTls, State, Transition, features};
 use crate::stream_error::{StreamCondition, StreamError};
 use crate::xml::element::Element;
 use crate::xml::{Frame, StreamHeader};
+
+/// Requests on a stream where only the invited may register.
+const INVITED_REQUESTS: u32 = 20;
 
 /// Waits for a stream header: the first, or one that replaces a stream.
 #[derive(Debug)]
@@ -35,6 +38,9 @@ pub(super) struct ExpectAuth {
     pub offer: Offer,
     /// Who the client says it is in a header that TLS protected (RFC 6120 section 6.4.6).
     pub claimed: Option<BareJid>,
+    pub lang: Option<String>,
+    /// The name that the client gets if it comes as a guest.
+    pub guest: String,
 }
 
 impl ExpectHeader {
@@ -76,7 +82,7 @@ impl ExpectHeader {
                 core.open(&features::after_auth(&core.settings.clone(), &host), chance);
                 Ok(State::ExpectBind(ExpectBind::new(login, lang.map(str::to_owned))))
             }
-            None => Ok(offer(host, claimed.and_then(Result::ok), core, chance)),
+            None => Ok(offer(host, claimed.and_then(Result::ok), lang, core, chance)),
         }
     }
 
@@ -92,7 +98,13 @@ impl ExpectHeader {
     }
 }
 
-fn offer(host: Arc<Host>, claimed: Option<Jid>, core: &mut Core, chance: Chance<'_>) -> State {
+fn offer(
+    host: Arc<Host>,
+    claimed: Option<Jid>,
+    lang: Option<&str>,
+    core: &mut Core,
+    chance: Chance<'_>,
+) -> State {
     let settings = core.settings.clone();
     let start_tls = core.tls.is_none() && settings.start_tls != StartTls::Off;
     if start_tls && settings.start_tls == StartTls::Required {
@@ -100,20 +112,28 @@ fn offer(host: Arc<Host>, claimed: Option<Jid>, core: &mut Core, chance: Chance<
         return State::ExpectTls(ExpectTls { host });
     }
     let channel = Channel { tls: core.tls.as_ref(), plain_without_tls: settings.plain_without_tls };
-    let offer = Offer::new(&host.mechanisms, &host.credentials, channel).protected(host.downgrade_protection);
-    core.open(&features::before_auth(&settings, &host, &offer, start_tls), chance);
+    let offer = Offer::new(&host.mechanisms, &host.credentials, channel)
+        .protected(host.downgrade_protection)
+        .with_tokens(host.sasl2.as_ref().is_some_and(|sasl2| sasl2.fast));
+    core.open(&features::before_auth(core, &host, &offer, start_tls), chance);
     // Only an address with a local part can be anybody's.
     let claimed = claimed.map(|from| from.bare()).filter(|from| core.tls.is_some() && !from.is_domain());
-    State::ExpectAuth(ExpectAuth { host, offer, claimed })
+    let mut guest = String::new();
+    if host.credentials == Credentials::Anonymous {
+        let mut bytes = [0; 16];
+        chance(&mut bytes);
+        guest = crate::hex(&bytes);
+    }
+    State::ExpectAuth(ExpectAuth { host, offer, claimed, lang: lang.map(str::to_owned), guest })
 }
 
 impl ExpectTls {
     pub(super) fn frame(self, frame: Frame, core: &mut Core) -> Transition {
         match sort(frame, &self.host)? {
             Early::StartTls => Ok(start_tls(core)),
-            Early::Sasl(_) => {
+            Early::Sasl(element) => {
                 core.count_aside()?;
-                core.send_element(&sasl_failure("encryption-required"));
+                core.send_element(&failure(element.ns(), AuthError::EncryptionRequired));
                 Ok(State::ExpectTls(self))
             }
             // A password would cross in the clear.
@@ -138,17 +158,19 @@ impl ExpectAuth {
             }
             Early::StartTls => Ok(refuse_tls(core)),
             Early::Sasl(element) => self.sasl(&element, core),
-            Early::Registration(request) => match self.host.registration {
-                Some(most) => {
-                    core.count_registration(most)?;
-                    core.act(Action::Register { host: self.host.clone(), request });
-                    Ok(State::WaitRegister(self))
+            Early::Registration(request) => {
+                match self.host.registration.or(self.host.invitations.then_some(INVITED_REQUESTS)) {
+                    Some(most) => {
+                        core.count_registration(most)?;
+                        core.act(Action::Register { host: self.host.clone(), request });
+                        Ok(State::WaitRegister(self))
+                    }
+                    None => {
+                        answer_registration(&request, &StanzaError::service_unavailable(), &self.host, core)?;
+                        Ok(State::ExpectAuth(self))
+                    }
                 }
-                None => {
-                    answer_registration(&request, &StanzaError::service_unavailable(), &self.host, core)?;
-                    Ok(State::ExpectAuth(self))
-                }
-            },
+            }
             Early::StreamManagement => {
                 refuse_stream_management(core)?;
                 Ok(State::ExpectAuth(self))
@@ -170,6 +192,9 @@ fn sort(frame: Frame, host: &Host) -> Result<Early, StreamError> {
         Frame::Element(element) => match (element.ns(), element.name()) {
             (ns::TLS, "starttls") => Ok(Early::StartTls),
             (ns::SASL, "auth" | "response" | "abort") => Ok(Early::Sasl(element)),
+            (ns::SASL2, "authenticate" | "response" | "abort") if host.sasl2.is_some() => {
+                Ok(Early::Sasl(element))
+            }
             (ns::SM, "enable" | "resume" | "r" | "a") => Ok(Early::StreamManagement),
             _ => Err(StreamCondition::UnsupportedStanzaType.into()),
         },
@@ -180,13 +205,13 @@ fn sort(frame: Frame, host: &Host) -> Result<Early, StreamError> {
     }
 }
 
-/// The one stanza that may come before a login (XEP-0077 section 3.1).
+/// The stanzas that may come before a login (XEP-0077 section 3.1, XEP-0445).
 fn is_registration(stanza: &Stanza, host: &Host) -> bool {
     let to_host = stanza.to.as_ref().is_none_or(|to| to.as_str() == host.name);
     stanza.kind == Kind::Iq
         && matches!(stanza.type_, Type::Get | Type::Set)
         && to_host
-        && stanza.payload.has("query", ns::REGISTER)
+        && (stanza.payload.has("query", ns::REGISTER) || stanza.payload.has("preauth", ns::PREAUTH))
 }
 
 fn answer_registration(
@@ -219,8 +244,4 @@ fn start_tls(core: &mut Core) -> State {
 fn refuse_tls(core: &mut Core) -> State {
     core.send_element(&Element::new("failure", ns::TLS));
     core.end()
-}
-
-pub(super) fn sasl_failure(condition: &str) -> Element {
-    Element::new("failure", ns::SASL).child(Element::new(condition, ns::SASL))
 }

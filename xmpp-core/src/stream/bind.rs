@@ -141,7 +141,7 @@ impl ExpectBind {
         Ok(State::ExpectBind(self))
     }
 
-    fn establish(self, jid: Jid, resumed: bool, core: &mut Core) -> State {
+    pub(super) fn establish(self, jid: Jid, resumed: bool, core: &mut Core) -> State {
         let Login { host, mechanism, .. } = self.login;
         core.act(Action::Established(Established { jid, host, mechanism, lang: self.lang, resumed }));
         State::Established
@@ -175,7 +175,7 @@ fn refuse(condition: Condition, core: &mut Core) -> Result<(), StreamError> {
 }
 
 /// What of it may stand in a resource: people name their devices with emoji, whose joiners may not, and at any length.
-fn conforming(account: &BareJid, resource: &str) -> String {
+pub(super) fn conforming(account: &BareJid, resource: &str) -> String {
     let mut conforming = String::new();
     for character in resource.chars() {
         let mut bytes = [0; 4];

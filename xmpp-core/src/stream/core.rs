@@ -31,6 +31,7 @@ pub(super) struct Core {
     is_open: bool,
     /// The client has sent a header on this connection.
     pub header_seen: bool,
+    pub expects_invited: bool,
     logins: u32,
     exchanges: u32,
     binds: u32,
@@ -51,6 +52,7 @@ impl Core {
             next_id: random_id(chance),
             is_open: false,
             header_seen: false,
+            expects_invited: false,
             logins: 0,
             exchanges: 0,
             binds: 0,

@@ -2,7 +2,8 @@
 
 use crate::ns;
 use crate::sasl::Offer;
-use crate::stream::{Announced, Host, Settings};
+use crate::stream::core::Core;
+use crate::stream::{Announced, Host, Settings, sasl2};
 use crate::xml::element::Element;
 
 /// TLS first: no mechanism is shown in the clear (RFC 6120 section 5.3.1).
@@ -11,8 +12,8 @@ pub(crate) fn tls_only() -> Element {
     features().child(starttls)
 }
 
-pub(super) fn before_auth(settings: &Settings, host: &Host, offer: &Offer, start_tls: bool) -> Element {
-    let mut features = features();
+pub(super) fn before_auth(core: &Core, host: &Host, offer: &Offer, start_tls: bool) -> Element {
+    let (mut features, settings) = (features(), &core.settings);
     if start_tls {
         features.push(Element::new("starttls", ns::TLS));
     }
@@ -20,6 +21,9 @@ pub(super) fn before_auth(settings: &Settings, host: &Host, offer: &Offer, start
         let mechanism = |name| Element::new("mechanism", ns::SASL).text(name);
         let names = offer.mechanisms().iter().map(|mechanism| mechanism.name());
         features.push(Element::new("mechanisms", ns::SASL).children(names.map(mechanism)));
+        if let Some(sasl2) = host.sasl2.as_ref().filter(|_| core.tls.is_some()) {
+            features.push(sasl2::feature(settings, sasl2, offer));
+        }
     }
     if offer.has_plus() {
         let binding = |name| Element::new("channel-binding", ns::SASL_CHANNEL_BINDING).attr("type", name);
@@ -27,7 +31,10 @@ pub(super) fn before_auth(settings: &Settings, host: &Host, offer: &Offer, start
         let bindings = Element::new("sasl-channel-binding", ns::SASL_CHANNEL_BINDING);
         features.push(bindings.children(names.map(binding)));
     }
-    if host.registration.is_some() {
+    if host.invitations && core.tls.is_some() {
+        features.push(Element::new("register", ns::REGISTER_BY_TOKEN));
+    }
+    if host.registration.is_some() || (host.invitations && core.expects_invited) {
         features.push(Element::new("register", ns::REGISTER_FEATURE));
     }
     features.children(limits(settings.limits_before_login))
@@ -44,9 +51,13 @@ pub(super) fn after_auth(settings: &Settings, host: &Host) -> Element {
 }
 
 pub(crate) fn write(features: &Element, out: &mut Vec<u8>) {
+    write_without(features, &[], out);
+}
+
+pub(super) fn write_without(features: &Element, namespaces: &[&str], out: &mut Vec<u8>) {
     // The prefix is declared by the header, which a stand-alone element cannot know.
     out.extend_from_slice(b"<stream:features>");
-    for feature in features.elements() {
+    for feature in features.elements().filter(|feature| !namespaces.contains(&feature.ns())) {
         feature.write(ns::CLIENT, out);
     }
     out.extend_from_slice(b"</stream:features>");

@@ -3,6 +3,7 @@
 use crate::jid::BareJid;
 use crate::xml::escape;
 
+pub(crate) const BEGINNING: &[u8] = b"<?xml version='1.0'?><stream:stream xmlns='jabber:client' xmlns:stream='http://etherx.jabber.org/streams'";
 /// The language of the texts that this server writes.
 const OWN_LANG: &str = "en";
 /// Enough for any tag that is in use (RFC 5646 section 4.4.1).
@@ -30,10 +31,7 @@ impl ResponseHeader {
     }
 
     pub(super) fn write(&self, id: u64, out: &mut Vec<u8>) {
-        out.extend_from_slice(
-            b"<?xml version='1.0'?><stream:stream xmlns='jabber:client' \
-              xmlns:stream='http://etherx.jabber.org/streams'",
-        );
+        out.extend_from_slice(BEGINNING);
         escape::attribute("id", &id.to_string(), out);
         escape::attribute("from", &self.from, out);
         if let Some(to) = &self.to {

@@ -1,4 +1,4 @@
-//! The SASL exchange on a stream (RFC 6120 section 6.4).
+//! The SASL exchange on a stream, in the elements of RFC 6120 section 6.4 or of XEP-0388.
 
 use std::sync::Arc;
 
@@ -7,11 +7,15 @@ use base64::engine::general_purpose::STANDARD as BASE64;
 
 use crate::jid::BareJid;
 use crate::ns;
-use crate::sasl::{AuthError, Credentials, Exchange, Mechanism, ScramHash, ScramSecret, Step, fake_secret};
-use crate::stream::before_auth::{ExpectAuth, ExpectHeader, sasl_failure};
+use crate::sasl::{
+    AuthError, Credentials, Exchange, Mechanism, ScramHash, ScramSecret, Step, TokenProof, fake_secret,
+    oauthbearer,
+};
+use crate::stream::before_auth::{ExpectAuth, ExpectHeader};
 use crate::stream::core::Core;
+use crate::stream::sasl2::{Inline, Proved};
 use crate::stream::{Action, Chance, Host, Lookup, State, Transition, Verdict};
-use crate::stream_error::StreamCondition;
+use crate::stream_error::{StreamCondition, StreamError};
 use crate::xml::Frame;
 use crate::xml::element::Element;
 
@@ -34,26 +38,41 @@ pub(super) struct Attempt {
     /// Decided before the exchange is over, and told behind its end, so that nobody learns it sooner or
     /// faster than that a password is wrong.
     refusal: Option<AuthError>,
+    /// With SASL2.
+    inline: Option<Box<Inline>>,
 }
 
 impl ExpectAuth {
     /// An element of SASL while no exchange is under way.
     pub(super) fn sasl(self, element: &Element, core: &mut Core) -> Transition {
         match element.name() {
-            "auth" => self.begin(element, core),
-            "abort" => self.refuse(AuthError::Aborted, core),
-            _ => self.refuse(AuthError::Malformed, core),
+            _ if element.ns() == ns::SASL2 && core.tls.is_none() => {
+                self.refuse(element, AuthError::EncryptionRequired, core)
+            }
+            "auth" | "authenticate" => self.begin(element, core),
+            "abort" => self.refuse(element, AuthError::Aborted, core),
+            _ => self.refuse(element, AuthError::Malformed, core),
         }
     }
 
     fn begin(self, auth: &Element, core: &mut Core) -> Transition {
-        let mechanism = match self.offer.find(auth.attribute("mechanism").unwrap_or_default()) {
+        let (name, is_sasl2) = (auth.attribute("mechanism").unwrap_or_default(), auth.ns() == ns::SASL2);
+        let mechanism = match self
+            .offer
+            .find_token(name)
+            .filter(|_| is_sasl2)
+            .map_or_else(|| self.offer.find(name), Ok)
+        {
             Ok(mechanism) => mechanism,
-            Err(error) => return self.refuse(error, core),
+            Err(error) => return self.refuse(auth, error, core),
         };
-        let exchange = Exchange::new(mechanism);
-        let attempt = Attempt { auth: self, exchange, account: None, refusal: None };
-        match decode(auth) {
+        let inline = is_sasl2.then(|| Box::new(Inline::parse(auth, &self.offer)));
+        let attempt =
+            Attempt { auth: self, exchange: Exchange::new(mechanism), account: None, refusal: None, inline };
+        let initial = if is_sasl2 { auth.find("initial-response", ns::SASL2) } else { Some(auth) };
+        match initial.map_or(Ok(None), decode) {
+            // XEP-0175 section 4: a guest has nothing to say.
+            Ok(None) if mechanism == Mechanism::Anonymous => attempt.respond(&[], core),
             // The client speaks first in all our mechanisms: without an initial response it is asked to
             // by an empty challenge (RFC 4422 section 3.3).
             Ok(None) => attempt.step(Step::Challenge(Vec::new()), core),
@@ -63,9 +82,9 @@ impl ExpectAuth {
     }
 
     /// A failure before there is an exchange.
-    fn refuse(self, error: AuthError, core: &mut Core) -> Transition {
+    fn refuse(self, request: &Element, error: AuthError, core: &mut Core) -> Transition {
         core.act(Action::AuthFailed { account: None, mechanism: None, error });
-        core.send_element(&sasl_failure(error.failure().as_str()));
+        core.send_element(&failure(request.ns(), error));
         core.count_login(error)?;
         Ok(State::ExpectAuth(self))
     }
@@ -78,14 +97,15 @@ impl Attempt {
             Frame::Stanza(_) | Frame::Malformed(_) => return Err(StreamCondition::NotAuthorized.into()),
             Frame::Header(_) | Frame::Close => return Err(StreamCondition::BadFormat.into()),
         };
-        match (element.ns(), element.name()) {
-            (ns::SASL, "response") => match decode(&element) {
+        match element.name() {
+            _ if element.ns() != self.profile() => Err(StreamCondition::UnsupportedStanzaType.into()),
+            "response" => match decode(&element) {
                 Ok(message) => self.respond(&message.unwrap_or_default(), core),
                 Err(error) => self.fail(error, core),
             },
-            (ns::SASL, "abort") => self.fail(AuthError::Aborted, core),
+            "abort" => self.fail(AuthError::Aborted, core),
             // RFC 6120 section 6.4.2: the exchange so far is discarded.
-            (ns::SASL, "auth") => {
+            "auth" if self.inline.is_none() => {
                 core.count_login(AuthError::Aborted)?;
                 self.auth.begin(&element, core)
             }
@@ -126,16 +146,92 @@ impl Attempt {
         }
     }
 
+    /// `Action::VerifyToken` or `Action::VerifyBearer` is answered.
+    pub(super) fn verified(
+        mut self,
+        result: Result<(BareJid, Vec<u8>), AuthError>,
+        core: &mut Core,
+    ) -> Transition {
+        let error = match result {
+            Ok((account, _))
+                if self.account.iter().chain(&self.auth.claimed).any(|named| *named != account) =>
+            {
+                AuthError::InvalidAuthzid
+            }
+            Ok((account, data)) => return Ok(self.succeed(account, &data, core)),
+            Err(error) => error,
+        };
+        if self.exchange.mechanism() != Mechanism::OAuthBearer || error != AuthError::WrongPassword {
+            return self.fail(error, core);
+        }
+        self.refusal = Some(error);
+        self.step(Step::Challenge(oauthbearer::INVALID_TOKEN.to_vec()), core)
+    }
+
     fn respond(mut self, message: &[u8], core: &mut Core) -> Transition {
-        let step = self.exchange.respond(message, &self.auth.offer);
-        self.step(step, core)
+        let question = match self.exchange.mechanism() {
+            Mechanism::Token(_) => self.read_token(message),
+            Mechanism::OAuthBearer => self.refusal.map_or_else(|| self.read_bearer(message), Err),
+            Mechanism::Anonymous => match self.account_named(&self.auth.guest) {
+                Ok(guest) => return Ok(self.succeed(guest, &[], core)),
+                Err(error) => Err(error),
+            },
+            Mechanism::Scram { .. } | Mechanism::Plain => {
+                let step = self.exchange.respond(message, &self.auth.offer);
+                return self.step(step, core);
+            }
+        };
+        match question {
+            Ok(action) => {
+                core.act(action);
+                Ok(State::WaitCheck(self))
+            }
+            Err(error) => self.fail(error, core),
+        }
+    }
+
+    fn read_token(&mut self, message: &[u8]) -> Result<Action, AuthError> {
+        let mechanism = self.exchange.mechanism();
+        let binding = match mechanism {
+            Mechanism::Token(Some(binding)) => {
+                self.auth.offer.binding_data(binding.name()).ok_or(AuthError::UnsupportedBinding)?
+            }
+            _ => &[],
+        };
+        let (username, proof) = TokenProof::parse(message, binding)?;
+        let account = self.account_named(&username)?;
+        self.account = Some(account.clone());
+        let agent = self
+            .inline
+            .as_ref()
+            .and_then(|inline| inline.agent.clone())
+            .ok_or(AuthError::CredentialsExpired)?;
+        Ok(Action::VerifyToken { account, agent, mechanism, proof })
+    }
+
+    fn read_bearer(&mut self, message: &[u8]) -> Result<Action, AuthError> {
+        let (authzid, token) = oauthbearer::parse(message)?;
+        self.account = authzid
+            .map(|authzid| BareJid::parse(&authzid))
+            .transpose()
+            .map_err(|_| AuthError::InvalidAuthzid)?;
+        Ok(Action::VerifyBearer { host: self.auth.host.clone(), token })
+    }
+
+    fn account_named(&self, username: &str) -> Result<BareJid, AuthError> {
+        BareJid::new(Some(username), &self.auth.host.name).map_err(|_| AuthError::BadUsername)
+    }
+
+    /// The namespace of its elements.
+    fn profile(&self) -> &'static str {
+        if self.inline.is_some() { ns::SASL2 } else { ns::SASL }
     }
 
     fn step(self, step: Step, core: &mut Core) -> Transition {
         match step {
             Step::Ask { username, authzid } => self.asked(&username, authzid.as_deref(), core),
             Step::Challenge(data) => {
-                core.send_element(&with_data("challenge", &data));
+                core.send_element(&with_data("challenge", self.profile(), &data));
                 Ok(State::ExpectSaslReply(self))
             }
             Step::Check(check) => {
@@ -155,7 +251,7 @@ impl Attempt {
     }
 
     fn asked(mut self, username: &str, authzid: Option<&str>, core: &mut Core) -> Transition {
-        let Ok(account) = BareJid::new(Some(username), &self.auth.host.name) else {
+        let Ok(account) = self.account_named(username) else {
             return self.fail(AuthError::BadUsername, core);
         };
         self.account = Some(account.clone());
@@ -173,7 +269,7 @@ impl Attempt {
                 core.act(Action::Secret { account, mechanism: self.exchange.mechanism() });
                 Ok(State::WaitSecret(self))
             }
-            Credentials::Verify => match self.exchange.take_password() {
+            _ => match self.exchange.take_password() {
                 Some(password) => {
                     core.act(Action::VerifyPassword { account, password });
                     Ok(State::WaitCheck(self))
@@ -187,16 +283,31 @@ impl Attempt {
     fn succeed(self, account: BareJid, data: &[u8], core: &mut Core) -> State {
         let mechanism = self.exchange.mechanism();
         core.act(Action::Authenticated { account: account.clone(), mechanism });
-        core.send_element(&with_data("success", data));
-        core.act(Action::NewStream);
-        core.restart();
-        State::ExpectHeader(ExpectHeader::after(Login { account, host: self.auth.host, mechanism }))
+        let login = Login { account: account.clone(), host: self.auth.host.clone(), mechanism };
+        let Some(inline) = self.inline else {
+            core.send_element(&with_data("success", ns::SASL, data));
+            core.act(Action::NewStream);
+            core.restart();
+            return State::ExpectHeader(ExpectHeader::after(login));
+        };
+        let proved = Proved { auth: self.auth, login, inline, data: data.to_vec() };
+        // With a stolen token somebody could set a password of their own.
+        if proved.inline.upgrades.is_empty() || mechanism.is_token() {
+            return proved.ask_for_session(core);
+        }
+        core.act(Action::StoredHashes { account });
+        State::WaitHashes(proved)
     }
 
     fn fail(self, error: AuthError, core: &mut Core) -> Transition {
-        let mechanism = Some(self.exchange.mechanism());
+        let (mechanism, profile) = (Some(self.exchange.mechanism()), self.profile());
         core.act(Action::AuthFailed { account: self.account, mechanism, error });
-        core.send_element(&sasl_failure(error.failure().as_str()));
+        // Clients drop their token at any `<failure/>`, and a page has nothing else.
+        if error == AuthError::Unavailable && mechanism.is_some_and(Mechanism::is_token) {
+            return Err(StreamError::new(StreamCondition::ResourceConstraint)
+                .with_text("the token cannot be checked now; try again"));
+        }
+        core.send_element(&failure(profile, error));
         core.count_login(error)?;
         Ok(State::ExpectAuth(self.auth))
     }
@@ -208,7 +319,7 @@ impl Attempt {
     fn fake(&self, core: &Core) -> ScramSecret {
         let usual = match &self.auth.host.credentials {
             Credentials::Secrets(hashes) => hashes.first().copied(),
-            Credentials::Verify => None,
+            _ => None,
         };
         let hash = self.exchange.mechanism().hash().or(usual).unwrap_or(ScramHash::Sha256);
         let account = self.account.as_ref().map(BareJid::as_str).unwrap_or_default();
@@ -218,15 +329,20 @@ impl Attempt {
 }
 
 /// The element's content: nothing, `=` for data of no length (RFC 6120 section 6.4.2), or base64, in which
-/// nothing else may stand (section 13.9.1).
-fn decode(element: &Element) -> Result<Option<Vec<u8>>, AuthError> {
-    match element.content().as_str() {
+/// nothing else may stand (section 13.9.1). The examples of XEP-0388 have white space around it.
+pub(super) fn decode(element: &Element) -> Result<Option<Vec<u8>>, AuthError> {
+    let text = element.content();
+    match if element.ns() == ns::SASL { &text } else { text.trim() } {
         "" => Ok(None),
         "=" => Ok(Some(Vec::new())),
         text => BASE64.decode(text).map(Some).map_err(|_| AuthError::BadEncoding),
     }
 }
 
-fn with_data(name: &str, data: &[u8]) -> Element {
-    Element::new(name, ns::SASL).text(&BASE64.encode(data))
+pub(super) fn failure(profile: &str, error: AuthError) -> Element {
+    Element::new("failure", profile).child(Element::new(error.failure().as_str(), ns::SASL))
+}
+
+pub(super) fn with_data(name: &str, namespace: &str, data: &[u8]) -> Element {
+    Element::new(name, namespace).text(&BASE64.encode(data))
 }

@@ -66,8 +66,21 @@ pub struct Host {
     pub downgrade_protection: bool,
     /// In-band registration is on, for so many requests on a stream: announced, and passed on (XEP-0077).
     pub registration: Option<u32>,
+    /// Those who are invited may register, also where nobody else may (XEP-0445).
+    pub invitations: bool,
+    /// Offered under TLS.
+    pub sasl2: Option<Sasl2>,
     /// The features of modules, announced when the client is authenticated.
     pub features: Vec<Element>,
+}
+
+/// The features that a client may ask for with its login (XEP-0388).
+#[derive(Debug, Clone)]
+pub struct Sasl2 {
+    /// Tokens (XEP-0484).
+    pub fast: bool,
+    /// The namespaces of those that come with the bind (XEP-0386).
+    pub bind_features: Vec<&'static str>,
 }
 
 /// The served domains: at least one.

@@ -1,9 +1,9 @@
 //! The stream header: the XML declaration and the opening tag (RFC 6120 sections 4.7, 4.8 and 11.5).
 
-use super::Limits;
 use super::scope::{DECLARATIONS_MAX, Scope};
 use super::tag::{TagReader, Value};
 use super::tokens::{Token, Tokens};
+use super::{Frame, Limits};
 use crate::ns;
 use crate::stream_error::{StreamCondition, StreamError};
 
@@ -85,6 +85,28 @@ pub fn read(
         header,
         StreamScope { name: other_than(name, "stream:stream"), declarations: others(&tokens.scope, content) },
     ))
+}
+
+/// `<open/>` and `<close/>` are a stream's header and its end (RFC 7395 sections 3.3.2 and 3.6).
+pub fn of_framing(frame: Frame, header_seen: &mut bool) -> Result<Frame, StreamError> {
+    match frame {
+        Frame::Element(open) if open.is("open", ns::FRAMING) => {
+            *header_seen = true;
+            let [to, from, id, version] =
+                ["to", "from", "id", "version"].map(|name| open.attribute(name).map(str::to_owned));
+            Ok(Frame::Header(StreamHeader {
+                to,
+                from,
+                id,
+                version,
+                lang: open.lang().map(str::to_owned),
+                content_ns: ns::CLIENT.to_owned(),
+            }))
+        }
+        Frame::Element(close) if close.is("close", ns::FRAMING) => Ok(Frame::Close),
+        _ if !*header_seen => Err(StreamCondition::InvalidNamespace.into()),
+        other => Ok(other),
+    }
 }
 
 fn other_than(name: &str, usual: &str) -> Option<Box<str>> {

@@ -12,6 +12,7 @@ use super::input_buffer::Inbox;
 use super::lexer::{Lexer, Mark};
 use super::tag::tag_name;
 use super::{DEPTH_MAX, Frame, Limits, read};
+use crate::framing::BOUNDARY;
 use crate::ns;
 use crate::stream_error::{Exceeded, StreamCondition, StreamError};
 
@@ -22,6 +23,8 @@ pub struct Scanner {
     content: &'static str,
     phase: Phase,
     header_seen: bool,
+    /// Its header and its end are elements like the others, and [`BOUNDARY`] stands between them.
+    is_framed: bool,
     lexer: Lexer,
     inbox: Inbox,
     /// Where the tags of the elements that are open inside the stream began, from the beginning of the frame.
@@ -61,6 +64,15 @@ impl Scanner {
         Scanner::with_content(limits, ns::CLIENT)
     }
 
+    /// For a client's stream over WebSocket (RFC 7395).
+    pub fn framed(limits: Limits) -> Scanner {
+        Scanner { is_framed: true, phase: Phase::Open, ..Scanner::new(limits) }
+    }
+
+    pub fn is_framed(&self) -> bool {
+        self.is_framed
+    }
+
     /// For a stream of another content namespace: `jabber:server`, `jabber:component:accept`.
     pub fn with_content(limits: Limits, content: &'static str) -> Scanner {
         Scanner {
@@ -68,6 +80,7 @@ impl Scanner {
             content,
             phase: Phase::Start { fresh: true },
             header_seen: false,
+            is_framed: false,
             lexer: Lexer::new(),
             inbox: Inbox::default(),
             open: Vec::new(),
@@ -92,6 +105,9 @@ impl Scanner {
         let result = match &self.phase {
             Phase::Failed(error) => return Err(StreamError::clone(error)),
             Phase::OpenedEmpty => Ok(Some(Frame::Close)),
+            _ if self.is_framed => self.scan().and_then(|frame| {
+                frame.map(|frame| header::of_framing(frame, &mut self.header_seen)).transpose()
+            }),
             _ => self.scan(),
         };
         match &result {
@@ -117,7 +133,7 @@ impl Scanner {
     /// the new stream's bytes would be read as the old one's.
     pub fn reset(&mut self) {
         self.forget_frame();
-        self.phase = Phase::Start { fresh: true };
+        self.phase = if self.is_framed { Phase::Open } else { Phase::Start { fresh: true } };
         self.header_seen = false;
         self.scope = StreamScope::default();
     }
@@ -221,6 +237,9 @@ impl Scanner {
         if !open && bytes.get(from..at).unwrap_or_default().iter().any(control) {
             return Err(StreamError::not_well_formed("a control character"));
         }
+        if self.is_framed && bytes.get(from..at).unwrap_or_default().contains(&BOUNDARY) {
+            return Err(StreamError::not_well_formed("a message ends within an element"));
+        }
         self.inbox.scan(at - from);
         self.work += (at - from) as u64;
         if mark == Mark::Nothing && !self.inbox.all_is_scanned() {
@@ -237,7 +256,10 @@ impl Scanner {
     /// before.
     fn frame_begins(&mut self) -> Result<bool, StreamError> {
         let text = self.inbox.unscanned();
-        let spaces = text.bytes().take_while(|byte| chars::is_space(*byte)).count();
+        let spaces = text
+            .bytes()
+            .take_while(|byte| chars::is_space(*byte) || (self.is_framed && *byte == BOUNDARY))
+            .count();
         let next = text.as_bytes().get(spaces).copied();
         // A byte order mark is one only as the very first character.
         let mark = if text.starts_with(BYTE_ORDER_MARK) { BYTE_ORDER_MARK.len_utf8() } else { 0 };
@@ -281,6 +303,7 @@ impl Scanner {
             Mark::CDataBegins if !self.open.is_empty() => Ok(None),
             Mark::CDataBegins => Err(self.text_between_frames()),
             Mark::QuestionBegins if matches!(self.phase, Phase::Start { .. }) => Ok(None),
+            Mark::QuestionBegins if self.is_framed && self.open.is_empty() => Ok(None),
             Mark::DeclarationEnds => self.declaration(),
             Mark::QuestionBegins | Mark::Restricted => {
                 Err(StreamError::restricted_xml("comments, processing instructions and DTDs are not allowed"))
@@ -343,7 +366,9 @@ impl Scanner {
     fn declaration(&mut self) -> Result<Option<Frame>, StreamError> {
         header::check_declaration(self.inbox.frame())?;
         self.next_frame();
-        self.phase = Phase::Declared;
+        if !self.is_framed {
+            self.phase = Phase::Declared;
+        }
         Ok(None)
     }
 

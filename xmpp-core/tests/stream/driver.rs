@@ -38,7 +38,12 @@ pub fn failure(condition: &str) -> String {
 }
 
 pub fn tls_1_3() -> TlsInfo {
-    TlsInfo { version_1_3: true, exporter: Some(EXPORTER), server_end_point: Some(END_POINT.to_vec()) }
+    TlsInfo {
+        ends_at_proxy: false,
+        version_1_3: true,
+        exporter: Some(EXPORTER),
+        server_end_point: Some(END_POINT.to_vec()),
+    }
 }
 
 /// What the server is, and how it answers.
@@ -101,6 +106,8 @@ impl Setup {
             credentials: credentials.clone(),
             downgrade_protection: true,
             registration: self.registration.then_some(100),
+            invitations: false,
+            sasl2: None,
             features: vec![Element::new("sm", "urn:xmpp:sm:3")],
         };
         Arc::new(Settings {
@@ -284,6 +291,7 @@ impl Server {
             }
             Action::Established(established) => self.established = Some(established),
             Action::Close => self.closed = true,
+            other => panic!("these transcripts offer nothing that leads to {other:?}"),
         }
     }
 

@@ -112,7 +112,7 @@ fn a_fake_challenge_looks_real_and_stays() {
         let text = String::from_utf8(content(&server.said(), "challenge")).expect("text");
         let attributes: Vec<_> = text.split(',').map(str::to_owned).collect();
         let names: String = attributes.iter().map(|attribute| &attribute[..2]).collect();
-        assert_eq!(names, "r=s=i=h=");
+        assert_eq!(names, "r=s=i=h=t=");
         assert_eq!(attributes[2], format!("i={ITERATIONS}"));
         attributes[1].clone()
     };

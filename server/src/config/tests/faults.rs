@@ -31,7 +31,7 @@ drain_seconds = "long"
 stanza_bytes = 9_999
 mailbox_stanzas = -1
 
-[modules.push]
+[modules.http_upload]
 enabled = true
 "#;
     let expected = [
@@ -41,7 +41,7 @@ enabled = true
         "m.toml:5: general.drain_seconds: must be a number from 1 to 3600, not a string",
         "m.toml:8: limits.stanza_bytes: must be from 10000 to 16777216, not 9999",
         "m.toml:9: limits.mailbox_stanzas: must be from 64 to 1000000, not -1",
-        "m.toml:11: modules.push: not supported by this version",
+        "m.toml:11: modules.http_upload: not supported by this version",
     ];
     let found = complaints(toml, &[]);
     // Which level is nearest to "loud" is a matter of taste.
@@ -194,10 +194,10 @@ fn values_that_are_malformed() {
 
 #[test]
 fn what_is_not_built_yet_is_said_so() {
-    let toml = "[modules.push]
+    let toml = "[modules.http_upload]
 url = \"x\"
 ";
-    assert_eq!(complaints(toml, &[]), ["m.toml:1: modules.push: not supported by this version",]);
+    assert_eq!(complaints(toml, &[]), ["m.toml:1: modules.http_upload: not supported by this version",]);
 }
 
 #[test]

@@ -217,3 +217,26 @@ async fn what_a_session_that_moves_announced_is_known_where_it_goes_on() {
     answer(&mut romeo, EXODUS).await;
     assert_eq!(knows_muc(&caps, &romeo), Some(true));
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_client_beyond_the_bound_is_asked_when_its_turn_comes() {
+    let server = TestServer::configured(|config| config.modules.caps.pending_queries = 1).await;
+    server.account("romeo@example.com").await;
+    let mut first = server.bind("romeo@example.com/orchard").await;
+    let mut second = server.bind("romeo@example.com/street").await;
+    let is_question = |stanza: &Stanza| stanza.payload.has("query", ns::DISCO_INFO);
+    first.send(PRESENCE).await;
+    second.send(&PRESENCE.replace("PKaw", "QKaw")).await;
+    settle().await;
+    assert!(!second.stanzas().await.iter().any(is_question));
+    let id =
+        first.stanzas().await.into_iter().find(is_question).and_then(|asked| asked.id).expect("a question");
+    first
+        .send(&format!(
+            "<iq type='result' id='{id}' to='example.com'><query xmlns='{}'>{EXODUS}</query></iq>",
+            ns::DISCO_INFO
+        ))
+        .await;
+    settle().await;
+    assert!(second.stanzas().await.iter().any(is_question));
+}

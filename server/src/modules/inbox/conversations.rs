@@ -11,10 +11,12 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Jid, Stanza, StanzaError, ns};
 
 use crate::accounts::AccountInfo;
+use crate::accounts::preferences::CONVERSATION_SETTINGS;
 use crate::muc::log::Message;
-use crate::muc::record::{decode, encode, rooms_of};
+use crate::muc::record::rooms_of;
 use crate::router::{Router, stanza_error, wait};
 use crate::storage::archive::{End, Filter};
+use crate::storage::records::{decode, encode};
 use crate::storage::{AccountNumber, MessageId, Millis, StoreError, Write};
 
 pub const INBOX: &str = "inbox";
@@ -24,7 +26,6 @@ pub const BIN: &str = "bin";
 pub const DELETED: &str = "";
 
 const SUMMARY: &str = "inbox";
-const SETTINGS: &str = "inbox settings";
 const COLLECTION_BYTES: u64 = 16 << 20;
 /// Conversations with accounts that are remembered; the oldest go.
 const CONVERSATIONS: usize = 5_000;
@@ -162,7 +163,7 @@ impl Conversations<'_> {
         is_wanted: impl Fn(&BareJid) -> bool,
     ) -> Result<Vec<Conversation>, StoreError> {
         let (store, own) = (&*self.router.store, self.account.number);
-        let settings: BTreeMap<_, _> = store.items(own, SETTINGS).await?.into_iter().collect();
+        let settings: BTreeMap<_, _> = store.items(own, CONVERSATION_SETTINGS).await?.into_iter().collect();
         let settings_of = |peer: &BareJid| {
             settings.get(peer.as_str()).and_then(|value| decode::<Settings>(value).ok()).unwrap_or_default()
         };
@@ -283,7 +284,7 @@ impl Conversations<'_> {
     }
 
     pub async fn store_settings(&self, conversation: &Conversation) -> Result<(), StanzaError> {
-        self.write(SETTINGS, conversation.peer.as_str(), &conversation.settings)
+        self.write(CONVERSATION_SETTINGS, conversation.peer.as_str(), &conversation.settings)
             .await
             .map_err(|error| stanza_error(&error))
     }

@@ -28,7 +28,7 @@ pub fn read(form: &Element) -> Result<Request, StanzaError> {
     }
     // XEP-0068: a form of another type has fields of other meanings.
     match value(form, "FORM_TYPE").as_deref() {
-        None | Some(ns::REGISTER | "jabber:iq:register:changepassword") => {}
+        None | Some(ns::REGISTER | "jabber:iq:register:changepassword" | "urn:xmpp:captcha") => {}
         Some(_) => return Err(StanzaError::not_acceptable()),
     }
     Ok(Request::account(value(form, "username"), value(form, "password")))

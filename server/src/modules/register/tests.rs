@@ -25,7 +25,8 @@ fn wanted(username: &str, password: &str) -> String {
 async fn early(server: &TestServer, from: &str, xml: &str) -> Option<String> {
     let stanza = Stanza::read(xml.as_bytes()).expect("a stanza");
     let address = from.parse().expect("an address");
-    let reply = server.router.answer_before_login(&stanza, "example.com", address).await?;
+    let reply =
+        server.router.answer_before_login(&stanza, "example.com", address, &mut Default::default()).await?;
     let mut xml = Vec::new();
     reply.write(&mut xml);
     String::from_utf8(xml).ok()
@@ -113,7 +114,8 @@ async fn only_registration_is_answered_before_authentication() {
     }
     let off = TestServer::new().await;
     assert_eq!(set(&off, HERE, &wanted("romeo", "wherefore")).await, "service-unavailable");
-    assert!(off.router.modules().register.is_none());
+    let uninviting = TestServer::configured(|config| config.modules.invites.enabled = false).await;
+    assert!(uninviting.router.modules().register.is_none());
 }
 
 #[tokio::test(start_paused = true)]

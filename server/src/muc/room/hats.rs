@@ -7,8 +7,9 @@ use xmpp_core::{BareJid, Element, Jid, StanzaError, ns};
 use super::{Actor, Room};
 use crate::muc::affiliation::Affiliation;
 use crate::muc::occupant::Occupant;
-use crate::muc::record::{Hat, encode};
+use crate::muc::record::Hat;
 use crate::random::random_id;
+use crate::storage::records::encode;
 
 const FORM_TYPE: &str = "urn:xmpp:hats:commands";
 const COMMANDS: [(&str, &str, Affiliation); 6] = [

@@ -172,7 +172,7 @@ impl Room {
         }
         let message = Arc::new(message);
         self.add_to_history(&message);
-        self.forward_mentions(&message);
+        self.notify_concerned(&message);
         self.log.push(message.clone());
         self.publish(Entry::Message(message));
     }

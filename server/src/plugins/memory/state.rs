@@ -118,6 +118,17 @@ impl State {
             Write::SetItem { owner, collection, key, value, limit_bytes } => {
                 set_item(self.owner(owner)?, collection, key, value, limit_bytes)
             }
+            Write::SwapItem { owner, collection, key, expected, value, limit_bytes } => {
+                if self.owner(owner)?.items.get(&collection).and_then(|items| items.get(&key))
+                    != expected.as_ref()
+                {
+                    return Err(StoreError::another_value(&collection, &key));
+                }
+                match value {
+                    Some(value) => set_item(self.owner(owner)?, collection, key, value, limit_bytes),
+                    None => self.apply(leases, Write::RemoveItem { owner, collection, key }),
+                }
+            }
             Write::RemoveItem { owner, collection, key } => {
                 let items = &mut self.owner(owner)?.items;
                 items.get_mut(&collection).and_then(|items| items.remove(&key));

@@ -286,10 +286,14 @@ async fn apply(connection: &mut PgConnection, named: &Named, write: Write) -> Re
             items::set(connection, owner, (&collection, &key), &value, limit_bytes).await
         }
         Write::RemoveItem { owner, collection, key } => {
-            lock(connection, owner).await?;
-            let remove = sqlx::query("DELETE FROM item WHERE owner = $1 AND collection = $2 AND key = $3");
-            remove.bind(owner.0 as i64).bind(collection).bind(key).execute(connection).await?;
-            Ok(Written::Done)
+            items::remove(connection, owner, (&collection, &key)).await
+        }
+        Write::SwapItem { owner, collection, key, expected, value, limit_bytes } => {
+            items::expect(connection, owner, (&collection, &key), expected.as_deref()).await?;
+            match value {
+                Some(value) => items::set(connection, owner, (&collection, &key), &value, limit_bytes).await,
+                None => items::remove(connection, owner, (&collection, &key)).await,
+            }
         }
         Write::SetSharedItem { collection, key, value, limit } => {
             items::set_shared(connection, &collection, &key, &value, limit).await

@@ -22,10 +22,6 @@ const COUNT_ATTEMPTS: usize = 100;
 const COUNT_AGAIN: Duration = Duration::from_millis(5);
 
 impl Users for Sqlite {
-    fn authentication(&self, _domain: &str) -> Authentication {
-        Authentication::Secrets
-    }
-
     fn account<'a>(&'a self, jid: &'a BareJid) -> StoreFut<'a, Option<Account>> {
         Box::pin(async move {
             let sql = "SELECT number, jid, created, banned FROM account WHERE jid = ?";
@@ -51,10 +47,6 @@ impl Users for Sqlite {
             let by_hash: Result<_, _> = secrets.map(|row| secret(row, &self.named)).collect();
             if known { Ok(Some(Secrets { by_hash: by_hash?, banned })) } else { Ok(None) }
         })
-    }
-
-    fn verify<'a>(&'a self, _jid: &'a BareJid, _password: &'a str) -> StoreFut<'a, bool> {
-        Box::pin(std::future::ready(Err(StoreError::no_verification())))
     }
 
     fn accounts<'a>(
@@ -269,6 +261,41 @@ impl Items for Sqlite {
             let sql = "SELECT DISTINCT collection FROM item WHERE owner = ? ORDER BY collection";
             let rows: Vec<(String,)> = self.all(sqlx::query_as(sql).bind(owner.0 as i64)).await?;
             Ok(rows.into_iter().map(|row| row.0).collect())
+        })
+    }
+
+    fn login_item<'a>(
+        &'a self,
+        jid: &'a BareJid,
+        collection: &'a str,
+        key: &'a str,
+    ) -> StoreFut<'a, Option<LoginItem>> {
+        Box::pin(async move {
+            let sql = "SELECT number, banned IS NOT NULL, value, salt
+                       FROM account JOIN item ON item.owner = number LEFT JOIN secret ON secret.owner = number
+                       WHERE jid = $1 AND collection = $2 AND key = $3";
+            self.all(sqlx::query_as(sql).bind(jid.as_str()).bind(collection).bind(key))
+                .await
+                .map(LoginItem::of_rows)
+        })
+    }
+
+    fn owners<'a>(
+        &'a self,
+        collection: &'a str,
+        after: AccountNumber,
+        limit: usize,
+    ) -> StoreFut<'a, Vec<(AccountNumber, BareJid)>> {
+        Box::pin(async move {
+            let sql = "SELECT number, jid FROM account WHERE number IN
+                           (SELECT DISTINCT owner FROM item WHERE collection = $1 AND owner > $2 ORDER BY owner LIMIT $3)
+                       ORDER BY number";
+            let rows: Vec<(i64, String)> = self
+                .all(sqlx::query_as(sql).bind(collection).bind(after.0 as i64).bind(limit as i64))
+                .await?;
+            rows.into_iter()
+                .map(|(number, jid)| Ok((AccountNumber(number as u64), contact(&jid, &self.named)?)))
+                .collect()
         })
     }
 

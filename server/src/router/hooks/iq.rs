@@ -8,6 +8,8 @@ use xmpp_core::{BareJid, Element, Jid, Stanza, StanzaError};
 
 use super::Answer;
 use crate::accounts::AccountInfo;
+use crate::config::Config;
+use crate::invites::Invite;
 use crate::router::Router;
 use crate::session::Session;
 use crate::storage::Fut;
@@ -47,6 +49,21 @@ pub enum Target {
 }
 
 impl Iq<'_> {
+    /// The domain that is asked.
+    pub fn to(&self) -> &str {
+        self.stanza.to.as_ref().unwrap_or(self.from).domain()
+    }
+
+    /// The asker's account, if it is a client of this server and no guest.
+    pub fn account(&self) -> Option<Arc<AccountInfo>> {
+        self.session?.info.load_full().filter(|account| !account.is_guest())
+    }
+
+    /// Neither another server nor a component can speak for an admin.
+    pub fn is_from_admin(&self, config: &Config) -> bool {
+        self.session.is_some() && config.general.admins.contains(&self.from.bare())
+    }
+
     /// For what can only be asked and not be set.
     pub fn is_get(&self) -> Result<(), StanzaError> {
         if self.is_set { Err(StanzaError::not_allowed()) } else { Ok(()) }
@@ -88,11 +105,21 @@ pub struct Registrant<'a> {
     pub address: IpAddr,
     /// `set` or `get`.
     pub is_set: bool,
-    /// The `<query/>` of `jabber:iq:register`.
+    /// The `<query/>` of `jabber:iq:register`, or `<preauth/>`.
     pub query: Element,
+    pub state: &'a mut RegistrationState,
+}
+
+/// A stream remembers this from one such request to the next.
+#[derive(Default)]
+pub struct RegistrationState {
+    /// With its token.
+    pub invitation: Option<(String, Invite)>,
+    /// The answer to the last captcha.
+    pub captcha: Option<String>,
 }
 
 /// Makes accounts for clients that have none (XEP-0077 section 3.1.1).
 pub trait RegisterAccount: Send + Sync {
-    fn register<'a>(&'a self, registrant: &'a Registrant<'a>, router: &'a Arc<Router>) -> Fut<'a, IqResult>;
+    fn register<'a>(&'a self, registrant: Registrant<'a>, router: &'a Arc<Router>) -> Fut<'a, IqResult>;
 }

@@ -6,6 +6,7 @@
 
 mod answer;
 mod codec;
+mod commands;
 mod directed_presence;
 #[cfg(test)]
 mod invariant_tests;
@@ -59,10 +60,10 @@ use crate::session::transfer::SessionSnapshot;
 use crate::session::{Delivery, End};
 use crate::storage::{AccountNumber, MessageId, Millis, RosterVersion};
 
+pub use commands::{CommandHandler, NodeCommand};
 pub(super) use missed_pushes::MissedPushes;
 pub use readiness::{Drain, DrainState, Readiness};
 pub use receive::PeerReceiver;
-pub use requests::CommandHandler;
 pub(super) use requests::PeerInvalidation;
 pub use send::{RemoteSessions, SessionLocation};
 pub use session_details::{Described, Ended, RemoteDetails, SLICE, SessionDetails};
@@ -242,7 +243,7 @@ pub enum PeerRequest {
     DescribeSessions { sessions: Vec<Number> },
     /// Does it take clients, and hear a leader?
     Readiness,
-    /// A part of an operator's command, for the node's `CommandHandler`; of version 3.
+    /// A `NodeCommand`, for the node's `CommandHandler`; of version 3.
     Command(String),
 }
 

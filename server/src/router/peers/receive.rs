@@ -204,12 +204,15 @@ impl PeerReceiver {
             given = recipients.iter().filter(|e| message.given.contains(&e.session)).map(Given::of).collect();
         }
         let sender = message.sender.as_ref().map(|(session, jid)| (*session, jid));
+        let account =
+            recipients.iter().find_map(|entry| router.sessions.find(entry.session)?.info.load_full());
         let delivered = Delivered {
             sent: &message.sent,
             saved: delivery.saved,
             recipient: RecipientSide {
                 account: message.recipient.as_ref().filter(|_| !is_hidden),
                 sessions: recipients,
+                with_push: account.as_deref().filter(|account| !account.push.is_empty() && !is_hidden),
                 owner: message.shows_id_of,
                 shows_id: message.shows_id_of.is_some(),
             },

@@ -14,7 +14,6 @@ use xmpp_core::BareJid;
 use super::{PeerMessage, PeerReply, PeerRequest};
 use crate::accounts::PeerCaches;
 use crate::router::Router;
-use crate::router::routes::WIRE_VERSION;
 use crate::storage::Fut;
 
 /// Questions that may wait for an answer at one time.
@@ -59,32 +58,7 @@ impl PendingRequests {
     }
 }
 
-/// Commands and results are JSON, which the router does not look into.
-pub trait CommandHandler: Send + Sync {
-    fn handle(self: Arc<Self>, command: String) -> Fut<'static, Option<String>>;
-}
-
 impl Router {
-    /// Has every node that is up do a command, this one too. `None` for a node that gave no result in time.
-    pub async fn command_all(
-        self: &Arc<Self>,
-        command: &str,
-        limit: Duration,
-    ) -> Vec<(NodeId, Option<String>)> {
-        let nodes = self.cluster.nodes();
-        let others =
-            nodes.iter().copied().filter(|node| *node != self.node && self.cluster.version() >= WIRE_VERSION);
-        let asked = std::iter::once(self.node).chain(others).map(|node| async move {
-            let request = PeerRequest::Command(command.to_owned());
-            let reply = match node == self.node {
-                true => Some(self.answer_request(request).await),
-                false => self.request_from(node, request, limit).await,
-            };
-            (node, if let Some(PeerReply::Command(result)) = reply { Some(result) } else { None })
-        });
-        join_all(asked.collect::<Vec<_>>()).await
-    }
-
     /// Asks another node. `None`: no answer in this time, or the node is gone.
     pub(in crate::router) async fn request_from(
         &self,

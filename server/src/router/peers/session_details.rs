@@ -103,6 +103,16 @@ impl Router {
         }
     }
 
+    /// Has the session a connection? One whose node does not answer has none.
+    pub async fn is_connected(&self, session: SessionId) -> bool {
+        if session.node == self.node {
+            return self.sessions.find(session).is_some_and(|session| session.is_connected());
+        }
+        let mut details = RemoteDetails::default();
+        self.describe_elsewhere(&[session], &mut details).await;
+        matches!(details.of(session), Described::Known(known) if !known.is_hibernating)
+    }
+
     /// This node's details of one of its own.
     pub fn describe(&self, session: &Session) -> SessionDetails {
         let (peer, now) = (session.client.lock().clone(), self.now());

@@ -2,11 +2,12 @@
 
 use std::sync::{Arc, OnceLock, Weak};
 
+use super::commands::CommandHandler;
 use super::node_down::ValidBoots;
 use super::readiness::DrainState;
 use super::remote_iqs::RemoteIqs;
 use super::remote_presence::RemotePresence;
-use super::requests::{CommandHandler, PendingRequests};
+use super::requests::PendingRequests;
 use super::resync_queue::ResyncQueue;
 use super::retry_queue::RetryQueue;
 use super::send_fence::SendFence;
@@ -16,7 +17,7 @@ use super::session_transfer::IncomingTransfers;
 pub struct PeerState {
     /// Whether this node takes clients.
     pub drain: DrainState,
-    /// Does this node's part of an operator's command.
+    /// Does the commands that are sent to this node.
     pub commands: OnceLock<Weak<dyn CommandHandler>>,
     /// Requests that await replies.
     pub(super) requests: PendingRequests,

@@ -34,6 +34,8 @@ pub struct Dialer {
     next_source: AtomicU32,
     keys: Mutex<HashMap<(usize, Algorithm), Keys>>,
     resumed: AtomicU64,
+    pub(super) tokens: Mutex<HashMap<usize, String>>,
+    websocket: Option<String>,
 }
 
 impl Dialer {
@@ -62,6 +64,8 @@ impl Dialer {
             next_source: AtomicU32::new(0),
             keys: Mutex::new(HashMap::new()),
             resumed: AtomicU64::new(0),
+            tokens: Mutex::default(),
+            websocket: target.websocket.clone(),
         })
     }
 
@@ -83,7 +87,11 @@ impl Dialer {
         let socket = connected.map_err(|_| LoadError::Timeout("connect"))??;
         socket.set_nodelay(true)?;
         let wire = Wire::new(Transport::Plain(socket));
-        if self.mode == TlsMode::Direct { self.encrypt(wire).await } else { Ok(wire) }
+        let wire = if self.mode == TlsMode::Direct { self.encrypt(wire).await? } else { wire };
+        let Some(path) = &self.websocket else { return Ok(wire) };
+        timeout(self.step_timeout, wire.into_websocket(path, &self.domain))
+            .await
+            .map_err(|_| LoadError::Timeout("WebSocket"))?
     }
 
     pub async fn encrypt(&self, wire: Wire) -> Result<Wire> {
@@ -135,5 +143,6 @@ fn connector(target: &Target) -> Result<Option<TlsConnector>> {
         (None, true) => Trust::Anyone,
         _ => return Err(LoadError::Options("TLS needs either --ca FILE or --insecure".into())),
     };
-    tls::connector(&trust, target.tls_resume, target.tls == TlsMode::Direct).map(Some)
+    tls::connector(&trust, target.tls_resume, target.tls == TlsMode::Direct && target.websocket.is_none())
+        .map(Some)
 }

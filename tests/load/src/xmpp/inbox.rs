@@ -51,6 +51,12 @@ impl Inbox {
         self.start = self.scanned;
     }
 
+    /// RFC 7395 has no stream element around the others.
+    pub fn restart_framed(&mut self) {
+        self.restart();
+        self.depth = 1;
+    }
+
     pub fn bytes(&self, range: &Range<usize>) -> &[u8] {
         self.buffer.get(range.clone()).unwrap_or_default()
     }
@@ -121,7 +127,11 @@ impl Inbox {
         }
         let stanza = self.start..self.scanned;
         self.start = self.scanned;
-        Ok(Some(Frame::Stanza(stanza)))
+        Ok(Some(match self.bytes(&stanza) {
+            bytes if bytes.starts_with(b"<open ") => Frame::Header(stanza),
+            bytes if bytes.starts_with(b"<close ") => Frame::Closed,
+            _ => Frame::Stanza(stanza),
+        }))
     }
 
     fn make_space(&mut self) -> Result<()> {

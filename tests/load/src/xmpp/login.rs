@@ -29,14 +29,11 @@ pub struct Wish<'a> {
 
 impl Dialer {
     pub async fn log_in(&self, wish: Wish<'_>) -> Result<Session> {
-        let (wire, features) = self.open_stream().await?;
-        let wire = self.authenticate(wire, &features, wish.account).await?;
-        let (mut wire, features) = self.begin_stream(wire).await?;
-        let jid = self.bind(&mut wire, &features, wish.resource).await?;
+        let (mut wire, jid) = match self.mechanism {
+            Mechanism::Fast => self.log_in_fast(wish.account).await?,
+            _ => self.log_in_by_steps(wish).await?,
+        };
         if wish.acknowledge_every.is_some() {
-            if !scan::contains(&features, "urn:xmpp:sm:3") {
-                return Err(LoadError::NotOffered("XEP-0198".into()));
-            }
             self.enable_management(&mut wire).await?;
         }
         let mut session = Session::new(wire, jid, wish.acknowledge_every);
@@ -44,6 +41,17 @@ impl Dialer {
             session.outbox().stanza().extend_from_slice(b"<presence/>");
         }
         Ok(session)
+    }
+
+    async fn log_in_by_steps(&self, wish: Wish<'_>) -> Result<(Wire, String)> {
+        let (wire, features) = self.open_stream().await?;
+        let wire = self.authenticate(wire, &features, wish.account).await?;
+        let (mut wire, features) = self.begin_stream(wire).await?;
+        if wish.acknowledge_every.is_some() && !scan::contains(&features, "urn:xmpp:sm:3") {
+            return Err(LoadError::NotOffered("XEP-0198".into()));
+        }
+        let jid = self.bind(&mut wire, &features, wish.resource).await?;
+        Ok((wire, jid))
     }
 
     /// A connection up to the features behind encryption, if there is to be any.
@@ -84,13 +92,7 @@ impl Dialer {
     }
 
     async fn begin_stream(&self, mut wire: Wire) -> Result<(Wire, Vec<u8>)> {
-        wire.inbox.restart();
-        let header = format!(
-            "<?xml version='1.0'?><stream:stream to='{}' version='1.0' xmlns='jabber:client' \
-             xmlns:stream='http://etherx.jabber.org/streams'>",
-            scan::escape(&self.domain)
-        );
-        wire.outbox.other().extend_from_slice(header.as_bytes());
+        wire.begin_stream(&self.domain);
         let features = self.stanza(&mut wire, "stream features").await?;
         Ok((wire, features))
     }
@@ -185,11 +187,11 @@ impl Dialer {
     }
 }
 
-fn write(wire: &mut Wire, text: &str) {
+pub(super) fn write(wire: &mut Wire, text: &str) {
     wire.outbox.other().extend_from_slice(text.as_bytes());
 }
 
-fn expect(answer: &[u8], beginning: &str, step: &'static str) -> Result<()> {
+pub(super) fn expect(answer: &[u8], beginning: &str, step: &'static str) -> Result<()> {
     if answer.starts_with(beginning.as_bytes()) {
         return Ok(());
     }

@@ -3,6 +3,7 @@
 //! It trusts the server's XML, never blocks on one session, and allocates nothing per message.
 
 pub mod dialer;
+mod fast;
 pub mod inbox;
 pub mod login;
 pub mod pep;
@@ -11,4 +12,5 @@ pub mod scan;
 pub mod scram;
 pub mod session;
 pub mod tls;
+mod websocket;
 pub mod wire;

@@ -98,7 +98,7 @@ impl Algorithm {
         }
     }
 
-    fn hmac(self, key: &[u8], data: &[u8]) -> Vec<u8> {
+    pub(super) fn hmac(self, key: &[u8], data: &[u8]) -> Vec<u8> {
         match self {
             Algorithm::Sha1 => keyed::<Hmac<Sha1>>(key, data),
             Algorithm::Sha256 => keyed::<Hmac<Sha256>>(key, data),

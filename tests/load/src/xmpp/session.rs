@@ -162,7 +162,7 @@ impl Session {
 
     /// Ends the stream in order, so that the server does not keep the session for resumption.
     pub async fn close(mut self) {
-        self.outbox().other().extend_from_slice(b"</stream:stream>");
+        self.wire.end_stream();
         let closed = self.hold();
         // A server that does not answer is left: the tool has what it wanted of it.
         let _ = timeout(FAREWELL_TIMEOUT, closed).await;

@@ -10,6 +10,8 @@ use tokio::net::TcpStream;
 use tokio_rustls::{TlsConnector, TlsStream};
 
 use super::inbox::{Frame, Inbox};
+use super::scan;
+use super::websocket::{self, Deframer, FRAMING};
 use crate::error::{LoadError, Result};
 
 pub enum Transport {
@@ -23,10 +25,13 @@ pub struct Outbox {
     bytes: Vec<u8>,
     written: usize,
     stanzas: u64,
+    /// Over WebSocket: the beginning of the last element, which is no frame yet.
+    unsealed: Option<usize>,
 }
 
 pub struct Wire {
     transport: Transport,
+    deframer: Option<Deframer>,
     pub inbox: Inbox,
     pub outbox: Outbox,
 }
@@ -35,12 +40,20 @@ impl Outbox {
     /// Where to append one stanza.
     pub fn stanza(&mut self) -> &mut Vec<u8> {
         self.stanzas += 1;
-        &mut self.bytes
+        self.other()
     }
 
     /// Where to append what XEP-0198 does not count.
     pub fn other(&mut self) -> &mut Vec<u8> {
+        self.seal();
         &mut self.bytes
+    }
+
+    fn seal(&mut self) {
+        if let Some(start) = &mut self.unsealed {
+            websocket::seal(&mut self.bytes, *start);
+            *start = self.bytes.len();
+        }
     }
 
     pub fn stanzas(&self) -> u64 {
@@ -59,7 +72,7 @@ impl Outbox {
 
 impl Wire {
     pub fn new(transport: Transport) -> Wire {
-        Wire { transport, inbox: Inbox::new(), outbox: Outbox::default() }
+        Wire { transport, deframer: None, inbox: Inbox::new(), outbox: Outbox::default() }
     }
 
     /// Puts TLS over the plain connection. What was read before is discarded with the old stream.
@@ -71,6 +84,45 @@ impl Wire {
             .map_err(|_| LoadError::Options(format!("{domain} cannot be the name in a certificate")))?;
         let stream = connector.connect(name, socket).await?;
         Ok(Wire::new(Transport::Tls(Box::new(stream.into()))))
+    }
+
+    pub async fn into_websocket(mut self, path: &str, host: &str) -> Result<Wire> {
+        self.outbox.other().extend_from_slice(websocket::request(path, host).as_bytes());
+        poll_fn(|cx| self.poll_flush(cx)).await?;
+        let mut answer = 0..0;
+        while !self.inbox.bytes(&answer).ends_with(b"\r\n\r\n") {
+            let bytes = poll_fn(|cx| self.poll_read(cx)).await?;
+            answer.end += bytes;
+            if bytes == 0 || !self.inbox.bytes(&answer).starts_with(b"HTTP/1.1 101") {
+                return Err(LoadError::Refused {
+                    step: "WebSocket",
+                    answer: scan::excerpt(self.inbox.bytes(&answer)),
+                });
+            }
+        }
+        let outbox = Outbox { unsealed: Some(0), ..Outbox::default() };
+        Ok(Wire { deframer: Some(Deframer::default()), outbox, ..Wire::new(self.transport) })
+    }
+
+    pub fn begin_stream(&mut self, domain: &str) {
+        let to = scan::escape(domain);
+        let header = if self.deframer.is_some() {
+            self.inbox.restart_framed();
+            format!("<open xmlns='{FRAMING}' to='{to}' version='1.0'/>")
+        } else {
+            self.inbox.restart();
+            format!(
+                "<?xml version='1.0'?><stream:stream to='{to}' version='1.0' xmlns='jabber:client' \
+                 xmlns:stream='http://etherx.jabber.org/streams'>"
+            )
+        };
+        self.outbox.other().extend_from_slice(header.as_bytes());
+    }
+
+    pub fn end_stream(&mut self) {
+        let end =
+            if self.deframer.is_some() { &format!("<close xmlns='{FRAMING}'/>") } else { "</stream:stream>" };
+        self.outbox.other().extend_from_slice(end.as_bytes());
     }
 
     /// Whether the TLS handshake resumed an earlier session.
@@ -89,13 +141,15 @@ impl Wire {
             Transport::Tls(stream) => Pin::new(stream).poll_read(cx, &mut buffer),
         })?;
         let bytes = buffer.filled().len();
-        self.inbox.advance(bytes);
+        let kept = self.deframer.as_mut().map_or(bytes, |deframer| deframer.strip(buffer.filled_mut()));
+        self.inbox.advance(kept);
         Poll::Ready(Ok(bytes))
     }
 
     /// Ready when everything is written.
     pub fn poll_flush(&mut self, cx: &mut Context<'_>) -> Poll<Result<()>> {
-        let Outbox { bytes, written, .. } = &mut self.outbox;
+        self.outbox.seal();
+        let Outbox { bytes, written, unsealed, .. } = &mut self.outbox;
         while *written < bytes.len() {
             let rest = &bytes[*written..];
             let count = ready!(match &mut self.transport {
@@ -109,6 +163,7 @@ impl Wire {
         }
         bytes.clear();
         *written = 0;
+        *unsealed = unsealed.and(Some(0));
         if let Transport::Tls(stream) = &mut self.transport {
             ready!(Pin::new(stream).poll_flush(cx))?;
         }

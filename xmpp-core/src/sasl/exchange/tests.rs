@@ -25,8 +25,12 @@ pub(super) fn secret(hash: ScramHash, password: &str, salt: &str, iterations: u3
 
 /// What TLS 1.3 lets this server offer.
 fn full_offer() -> Offer {
-    let tls =
-        TlsInfo { version_1_3: true, exporter: Some(EXPORTER), server_end_point: Some(END_POINT.to_vec()) };
+    let tls = TlsInfo {
+        ends_at_proxy: false,
+        version_1_3: true,
+        exporter: Some(EXPORTER),
+        server_end_point: Some(END_POINT.to_vec()),
+    };
     let credentials = Credentials::Secrets(ScramHash::ALL.to_vec());
     Offer::new(&Mechanism::ALL, &credentials, Channel { tls: Some(&tls), plain_without_tls: false })
 }
@@ -194,6 +198,9 @@ fn both_forms_of_a_password_log_in_by_every_mechanism() {
     ] {
         for mechanism in Mechanism::ALL {
             let log_in = |password: &'static str| match mechanism {
+                Mechanism::Token(_) | Mechanism::OAuthBearer | Mechanism::Anonymous => {
+                    unreachable!("it has no password")
+                }
                 Mechanism::Scram { hash, plus } => {
                     let (gs2_header, bound_to) = binding(plus);
                     let client = Scripted { hash, gs2_header, bound_to, password, ..HONEST };

@@ -92,6 +92,30 @@ pub async fn set(
     Ok(Written::Done)
 }
 
+pub async fn remove(
+    connection: &mut SqliteConnection,
+    owner: AccountNumber,
+    (collection, key): (&str, &str),
+) -> Result<Written, Failure> {
+    exists(connection, owner).await?;
+    let remove = sqlx::query("DELETE FROM item WHERE owner = $1 AND collection = $2 AND key = $3");
+    remove.bind(owner.0 as i64).bind(collection).bind(key).execute(connection).await?;
+    Ok(Written::Done)
+}
+
+/// Refuses unless the item has this value.
+pub async fn expect(
+    connection: &mut SqliteConnection,
+    owner: AccountNumber,
+    (collection, key): (&str, &str),
+    expected: Option<&[u8]>,
+) -> Result<(), Failure> {
+    let read = sqlx::query_scalar("SELECT value FROM item WHERE owner = $1 AND collection = $2 AND key = $3");
+    let value: Option<Vec<u8>> =
+        read.bind(owner.0 as i64).bind(collection).bind(key).fetch_optional(connection).await?;
+    if value.as_deref() == expected { Ok(()) } else { Err(StoreError::another_value(collection, key).into()) }
+}
+
 pub async fn set_shared(
     connection: &mut SqliteConnection,
     collection: &str,

@@ -1,0 +1,12 @@
+// Shows the server's wake-ups while the page is closed.
+self.addEventListener("push", (event) => {
+  const { count, sender, body } = event.data.json();
+  const text = count > 1 ? `${body} (${count})` : body;
+  event.waitUntil(self.registration.showNotification(sender ?? location.hostname, { body: text, tag: "messages", renotify: true }));
+});
+
+self.addEventListener("notificationclick", (event) => {
+  event.notification.close();
+  const tabs = clients.matchAll({ type: "window", includeUncontrolled: true });
+  event.waitUntil(tabs.then(([tab]) => tab?.focus() ?? clients.openWindow(".")));
+});

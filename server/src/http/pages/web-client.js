@@ -1,0 +1,71 @@
+// Starts Converse.js for the server that this page came from. With `?bosh` it does without WebSocket.
+import converse from "./web-client/converse.min.js";
+
+const server = await (await fetch("web-client.json")).json();
+const here = (path) => new URL(`.${path}`, location).href;
+const hasWebsocket = server.websocket && !(server.bosh && new URLSearchParams(location.search).has("bosh"));
+// Pictures of other hosts would tell those hosts who reads them: they are shown only at a click.
+const ownHosts = [location.hostname, new URL(server.uploads).hostname];
+
+// Has the browser woken while this page is closed (docs/push.md).
+async function enablePush({ api }) {
+  const { stx } = converse.env;
+  const gateway = `push.${api.connection.get().domain}`;
+  const field = (answer, name) => answer.querySelector(`field[var="${name}"] value`).textContent;
+  const info = await api.sendIQ(stx`
+    <iq xmlns="jabber:client" type="get" to="${gateway}"><query xmlns="http://jabber.org/protocol/disco#info"/></iq>`);
+  await navigator.serviceWorker.register("push-worker.js");
+  const { pushManager } = await navigator.serviceWorker.ready;
+  const subscription = await pushManager.subscribe({ userVisibleOnly: true, applicationServerKey: field(info, "vapid") });
+  api.listen.once("logout", () => subscription.unsubscribe());
+  const { endpoint, keys } = subscription.toJSON();
+  const registered = await api.sendIQ(stx`
+    <iq xmlns="jabber:client" type="set" to="${gateway}">
+      <command xmlns="http://jabber.org/protocol/commands" node="register-push-web">
+        <x xmlns="jabber:x:data" type="submit">
+          <field var="endpoint"><value>${endpoint}</value></field>
+          <field var="p256dh"><value>${keys.p256dh}</value></field>
+          <field var="auth"><value>${keys.auth}</value></field>
+        </x>
+      </command>
+    </iq>`);
+  await api.sendIQ(stx`
+    <iq xmlns="jabber:client" type="set"><enable xmlns="urn:xmpp:push:0" jid="${gateway}" node="${field(registered, "node")}"/></iq>`);
+}
+
+converse.plugins.add("meerkat", {
+  async initialize() {
+    const { api } = this._converse;
+    // Its own footer loads pictures from its maker's host, which would learn of each visitor.
+    api.elements.define("converse-footer", class extends HTMLElement {});
+    if (!server.push || server.guests || !("PushManager" in window)) return;
+    const enable = () => {
+      if (Notification.permission === "granted" && api.connection.connected()) enablePush({ api }).catch(console.warn);
+    };
+    api.listen.on("connected", enable);
+    api.listen.on("reconnected", enable);
+    // Converse.js asks for the permission itself.
+    (await navigator.permissions.query({ name: "notifications" })).onchange = enable;
+  },
+});
+
+document.title = server.domain;
+converse.initialize({
+  assets_path: here("/web-client"),
+  sounds_path: here("/web-client/sounds/"),
+  websocket_url: hasWebsocket ? here(server.websocket).replace(/^http/, "ws") : undefined,
+  bosh_service_url: hasWebsocket ? undefined : here(server.bosh),
+  discover_connection_methods: false,
+  default_domain: server.domain,
+  muc_domain: `conference.${server.domain}`,
+  muc_nickname_from_jid: !server.guests,
+  allow_registration: server.registration,
+  registration_domain: server.domain,
+  // Its lists of other providers come from a host that would learn of each visitor.
+  autocomplete_providers_url: "",
+  xmpp_providers_url: "",
+  render_media: ownHosts,
+  embed_3rd_party_media_players: false,
+  whitelisted_plugins: ["meerkat"],
+  ...(server.guests && { authentication: "anonymous", jid: server.domain, auto_login: true }),
+});

@@ -1,0 +1,142 @@
+//! Push notifications (XEP-0357): a client enables and disables them here, and `server/src/push` sends them.
+
+mod gateway;
+
+use std::sync::Arc;
+
+use arc_swap::ArcSwap;
+use cluster::LostSession;
+use xmpp_core::{BareJid, Jid, Stanza, StanzaError, ns};
+
+use crate::config::{Config, PUSH_LABEL};
+use crate::module_registry::{Module, RegistryBuilder, Scope};
+use crate::push::{Push, change};
+use crate::router::hooks::{Answer, AnswerIq, Delivered, Iq, IqResult, OnDelivered, OnSession};
+use crate::router::{Router, stanza_error};
+use crate::session::Session;
+use crate::storage::push::{PushDevice, PushRecord, Registration};
+
+/// Of a request that is kept.
+const REQUEST_BYTES: usize = 6_144;
+
+#[derive(Clone)]
+pub struct PushModule {
+    pub push: Arc<Push>,
+    pub live: Arc<ArcSwap<Config>>,
+}
+
+impl Module for PushModule {
+    fn name(&self) -> &'static str {
+        "push"
+    }
+
+    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
+        host.feature(ns::PUSH, Scope::Account);
+        host.service(PUSH_LABEL, gateway::service(PushModule::clone(&self)));
+        host.on_delivered(self.clone());
+        host.on_session(self.clone());
+        host.answer_iq(ns::PUSH, Scope::Account, self);
+    }
+}
+
+impl OnDelivered for PushModule {
+    fn on_delivered(&self, delivered: &Delivered<'_>, router: &Arc<Router>) {
+        self.push.handle_delivered(delivered, router);
+    }
+
+    fn on_room_message(&self, message: &Stanza, concerned: &[BareJid], router: &Arc<Router>) {
+        self.push.handle_room_message(message, concerned.to_vec(), router);
+    }
+}
+
+impl OnSession for PushModule {
+    fn on_hibernate(&self, session: &Session) {
+        self.push.due.hurry(&session.jid.bare());
+    }
+
+    fn on_ended<'a>(&'a self, session: &'a Arc<Session>, _: &'a Arc<Router>) -> Answer<'a, ()> {
+        self.on_hibernate(session);
+        Answer::Now(())
+    }
+
+    fn on_node_down<'a>(&'a self, _: &'a [LostSession], _: &'a Arc<Router>) -> Answer<'a, ()> {
+        self.push.recovery.after_node_down();
+        Answer::Now(())
+    }
+}
+
+impl AnswerIq for PushModule {
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
+        Answer::later(async move {
+            let (account, node) = (iq.own(StanzaError::forbidden())?, iq.query.attribute("node"));
+            let service = iq
+                .query
+                .attribute("jid")
+                .ok_or_else(|| StanzaError::bad_request().with_text("jid is missing"))?;
+            let service = Jid::parse(service).map_err(|_| StanzaError::jid_malformed())?;
+            // Section 6: without a node, all of that service.
+            let is_named = |known: &Registration| {
+                known.service == service && (node.is_none() || known.node.as_deref() == node)
+            };
+            match (iq.is_set, iq.query.name()) {
+                (true, "enable") => self.enable(iq, service, router).await,
+                (true, "disable") => {
+                    let disable =
+                        |record: &mut PushRecord| record.registrations.retain(|known| !is_named(known));
+                    change(router, &account.jid, account.number, &disable)
+                        .await
+                        .map(|()| None)
+                        .map_err(|error| stanza_error(&error))
+                }
+                _ => Err(StanzaError::bad_request()),
+            }
+        })
+    }
+}
+
+impl PushModule {
+    /// Section 5. Clients do so at each login, which mostly changes nothing.
+    async fn enable(&self, iq: &Iq<'_>, service: Jid, router: &Router) -> IqResult {
+        check_size(iq)?;
+        // The publish comes in the domain's name, which is not for every account to use here.
+        if service.is_bare() && router.is_served(service.domain()) {
+            return Err(StanzaError::not_acceptable().with_text(format!("{service} is no push service")));
+        }
+        let account = iq.own(StanzaError::forbidden())?;
+        let device = PushDevice {
+            registration: rand::random(),
+            resource: iq.from.resource().unwrap_or_default().to_owned(),
+        };
+        let (node, options) =
+            (iq.query.attribute("node").map(str::to_owned), iq.query.find("x", ns::DATA_FORMS).cloned());
+        let new = Registration { device, service, node, options, woken: Default::default() };
+        let is_same = |known: &Registration| known.service == new.service && known.node == new.node;
+        let stored =
+            PushRecord::read(&*router.store, account.number).await.map_err(|error| stanza_error(&error))?;
+        if stored.registrations.iter().any(|known| {
+            is_same(known) && known.options == new.options && known.device.resource == new.device.resource
+        }) {
+            return Ok(None);
+        }
+        let enable = |record: &mut PushRecord| self.replace(&mut record.registrations, is_same, new.clone());
+        change(router, &account.jid, account.number, &enable)
+            .await
+            .map(|()| None)
+            .map_err(|error| stanza_error(&error))
+    }
+
+    /// The oldest makes room: apps that were removed say no goodbye.
+    fn replace<T>(&self, list: &mut Vec<T>, is_same: impl Fn(&T) -> bool, new: T) {
+        list.retain(|known| !is_same(known));
+        list.push(new);
+        list.drain(..list.len().saturating_sub(self.live.load().modules.push.per_account as usize));
+    }
+}
+
+fn check_size(iq: &Iq<'_>) -> Result<(), StanzaError> {
+    match iq.stanza.payload.len_bytes() <= REQUEST_BYTES {
+        true => Ok(()),
+        false => Err(StanzaError::not_acceptable()
+            .with_text(format!("a registration has at most {REQUEST_BYTES} bytes"))),
+    }
+}

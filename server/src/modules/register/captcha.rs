@@ -1,0 +1,115 @@
+//! A picture of digits in the form (XEP-0158 section 4). The stream remembers them, and takes one answer. It stops plain
+//! scripts, and no program that reads pictures: invitations do that.
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use rand::random_range;
+use sha1::{Digest, Sha1};
+use xmpp_core::forms::{self, Submitted};
+use xmpp_core::{Element, StanzaError};
+
+const MEDIA: &str = "urn:xmpp:media-element";
+const WIDTH: usize = 240;
+const HEIGHT: usize = 80;
+/// The way of the pen for each digit: pairs of x and y.
+const STROKES: [&str; 10] = [
+    "103042463818060210",
+    "022028",
+    "01103041430848",
+    "0110304143244547381807",
+    "38300545",
+    "4000043344473808",
+    "3010030718384745341405",
+    "004018",
+    "14030110304143341405071838474534",
+    "4334140301103041453818",
+];
+
+/// Gives the digits, the fields for the form, and the picture (XEP-0231).
+pub fn challenge() -> (String, [Element; 2], Element) {
+    let digits = format!("{:06}", random_range(0..1_000_000));
+    let picture = encode(&draw(&digits)).unwrap_or_default();
+    let id = format!("sha1+{}@bob.xmpp.org", hex::encode(Sha1::digest(&picture)));
+    let media = Element::new("media", MEDIA)
+        .attr("width", WIDTH.to_string())
+        .attr("height", HEIGHT.to_string())
+        .child(Element::new("uri", MEDIA).attr("type", "image/png").text(&format!("cid:{id}")));
+    let fields = [
+        forms::field("hidden", "challenge", "").child(forms::value(&id)),
+        forms::field("text-single", "ocr", "The six digits of the picture")
+            .child(forms::required())
+            .child(media),
+    ];
+    let data = Element::new("data", "urn:xmpp:bob")
+        .attr("cid", id)
+        .attr("type", "image/png")
+        .attr("max-age", "0")
+        .text(&STANDARD.encode(picture));
+    (digits, fields, data)
+}
+
+pub fn check(digits: Option<String>, query: &Element) -> Result<(), StanzaError> {
+    let why = match (digits, Submitted::within(query).and_then(|form| form.text("ocr"))) {
+        (Some(digits), Some(read)) if read.replace(' ', "") == digits => return Ok(()),
+        (Some(_), Some(_)) => "these are not the digits of the captcha; ask for a new form",
+        _ => "each try needs a new form, and the digits of its captcha",
+    };
+    Err(StanzaError::not_acceptable().with_text(why))
+}
+
+fn draw(digits: &str) -> Vec<u8> {
+    let (mut pixels, phase) = (vec![255; WIDTH * HEIGHT], random_range(0.0..6.0f32));
+    let mut line = |from: (f32, f32), to: (f32, f32), pen: usize| {
+        let steps = (to.0 - from.0).hypot(to.1 - from.1) * 2.0;
+        for part in (0..steps as u32).map(|step| step as f32 / steps) {
+            let (x, y) = (from.0 + (to.0 - from.0) * part, from.1 + (to.1 - from.1) * part);
+            let (x, y) =
+                ((x + 2.0 * (y / 7.0 + phase).sin()) as usize, (y + 4.0 * (x / 13.0 + phase).sin()) as usize);
+            (0..pen * pen).for_each(|dot| {
+                pixels[(y + dot / pen).min(HEIGHT - 1) * WIDTH + (x + dot % pen).min(WIDTH - 1)] = 40
+            });
+        }
+    };
+    for (place, digit) in digits.bytes().enumerate() {
+        let (middle, size) = ((32.0 + 34.0 * place as f32, random_range(32.0..46.0)), random_range(4.5..6.0));
+        let (sin, cos) = random_range(-0.25..0.25f32).sin_cos();
+        let point = |pair: &[u8]| {
+            let (x, y) = ((f32::from(pair[0] - b'0') - 2.0) * size, (f32::from(pair[1] - b'0') - 4.0) * size);
+            (middle.0 + x * cos - y * sin, middle.1 + x * sin + y * cos)
+        };
+        STROKES[usize::from(digit - b'0')]
+            .as_bytes()
+            .windows(4)
+            .step_by(2)
+            .for_each(|two| line(point(two), point(&two[2..]), 3));
+    }
+    for pen in [1, 1, 2] {
+        line((0.0, random_range(10.0..70.0)), (WIDTH as f32, random_range(10.0..70.0)), pen);
+    }
+    pixels
+}
+
+fn encode(pixels: &[u8]) -> Result<Vec<u8>, png::EncodingError> {
+    let mut file = Vec::new();
+    png::Encoder::new(&mut file, WIDTH as u32, HEIGHT as u32).write_header()?.write_image_data(pixels)?;
+    Ok(file)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_digits_of_the_open_challenge_are_taken() {
+        let answer = |read: &str| {
+            Element::new("query", xmpp_core::ns::REGISTER).child(
+                forms::form("submit", xmpp_core::ns::REGISTER).child(forms::text_field("ocr", "", read)),
+            )
+        };
+        let (digits, _, picture) = challenge();
+        assert!(STANDARD.decode(picture.content()).unwrap().starts_with(b"\x89PNG"));
+        assert!(check(Some(digits.clone()), &answer(&digits)).is_ok());
+        assert!(check(None, &answer(&digits)).is_err());
+        assert!(check(Some(digits), &answer("12345")).is_err());
+    }
+}

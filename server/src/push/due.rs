@@ -1,0 +1,214 @@
+//! Registrations that are due. Each has one entry and one task, however many messages come.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use ahash::HashMap;
+use parking_lot::Mutex;
+use tokio::sync::Notify;
+use tokio::time::{sleep, timeout};
+use xmpp_core::BareJid;
+
+use super::Push;
+use super::news::{News, Priority};
+use crate::rate_limit::RateLimit;
+use crate::retention::DAY;
+use crate::router::Router;
+use crate::session::{Delivery, Session};
+use crate::storage::Millis;
+use crate::telemetry::bound::Bound;
+
+/// Conversations that one entry tells apart.
+const CONVERSATIONS: usize = 8;
+/// A call waits no longer for a silent device.
+const RINGING: Millis = 2_000;
+/// Between two wake-ups of a device, so that a flood makes few.
+const BETWEEN: Duration = Duration::from_millis(100);
+const SILENT_EVERY: Duration = Duration::from_secs(900);
+const RETRY: (Duration, Duration) = (Duration::from_secs(5), Duration::from_secs(3_600));
+
+pub struct AllDue {
+    /// Its lock stands before that of a session's state.
+    by_account: Mutex<HashMap<BareJid, Vec<Due>>>,
+    silent: Mutex<RateLimit>,
+}
+
+#[derive(Default)]
+struct Due {
+    registration: u64,
+    news: Vec<News>,
+    /// The newest message, if the device was connected when that came.
+    given: Option<Unacknowledged>,
+    changed: Arc<Notify>,
+}
+
+pub struct Unacknowledged {
+    pub session: Arc<Session>,
+    pub delivery: Arc<Delivery>,
+}
+
+enum Next {
+    Wait(Millis),
+    Send(Vec<News>, Option<Unacknowledged>),
+    End,
+}
+
+pub fn add(
+    push: &Arc<Push>,
+    account: &BareJid,
+    registration: u64,
+    news: News,
+    given: Option<Unacknowledged>,
+    router: &Arc<Router>,
+) {
+    if news.priority == Priority::Silent && (given.is_some() || !push.due.silent.lock().take(registration, 1))
+    {
+        return;
+    }
+    let mut all = push.due.by_account.lock();
+    if find(&mut all, account, registration).is_none() {
+        if router.metrics.push.due.value() >= push.config.load().modules.push.due.into() {
+            router.metrics.refused(Bound::Due);
+            return push.recovery.after_overflow();
+        }
+        router.metrics.push.due.add(1);
+        let due = Due { registration, ..Due::default() };
+        tokio::spawn(run(push.clone(), account.clone(), registration, due.changed.clone(), router.clone()));
+        all.entry(account.clone()).or_default().push(due);
+    }
+    if let Some(due) = find(&mut all, account, registration) {
+        due.forget_acknowledged();
+        // The task of a connected device looks up in its own time.
+        if given.is_none() || news.priority == Priority::Call {
+            due.changed.notify_one();
+        }
+        due.given = given;
+        due.join(news);
+    }
+}
+
+async fn run(
+    push: Arc<Push>,
+    account: BareJid,
+    registration: u64,
+    changed: Arc<Notify>,
+    router: Arc<Router>,
+) {
+    let mut pause = RETRY.0;
+    loop {
+        let silence = Millis::from(push.config.load().modules.push.unacknowledged_seconds) * 1000;
+        match push.due.next(&account, registration, silence, router.now()) {
+            Next::End => return router.metrics.push.due.add(-1),
+            Next::Wait(millis) => _ = timeout(Duration::from_millis(millis), changed.notified()).await,
+            Next::Send(news, given) => {
+                if Box::pin(push.wake(&account, registration, &news, given.as_ref(), &router)).await.is_ok() {
+                    pause = RETRY.0;
+                    sleep(BETWEEN).await;
+                    continue;
+                }
+                push.due.put_back(&account, registration, news, given);
+                // A new message is worth an earlier try.
+                sleep(RETRY.0).await;
+                let _ = timeout(pause - RETRY.0, changed.notified()).await;
+                pause = RETRY.1.min(pause * 2);
+            }
+        }
+    }
+}
+
+impl Default for AllDue {
+    fn default() -> AllDue {
+        AllDue { by_account: Mutex::default(), silent: RateLimit::per(SILENT_EVERY).into() }
+    }
+}
+
+impl AllDue {
+    /// A session of the account has lost its connection: there is no acknowledgement to wait for any more.
+    pub fn hurry(&self, account: &BareJid) {
+        self.by_account.lock().get(account).into_iter().flatten().for_each(|due| due.changed.notify_one());
+    }
+
+    pub(super) fn mark_read(&self, account: &BareJid, peer: &BareJid) {
+        self.by_account
+            .lock()
+            .get_mut(account)
+            .into_iter()
+            .flatten()
+            .for_each(|due| due.news.retain(|news| news.from.bare() != *peer));
+    }
+
+    pub(super) fn has(&self, account: &BareJid, registration: u64) -> bool {
+        find(&mut self.by_account.lock(), account, registration).is_some()
+    }
+
+    fn next(&self, account: &BareJid, registration: u64, silence: Millis, now: Millis) -> Next {
+        let mut all = self.by_account.lock();
+        let Some(due) = find(&mut all, account, registration) else { return Next::End };
+        due.forget_acknowledged();
+        due.news.retain(|news| news.time + DAY > now);
+        let heard = due
+            .given
+            .as_ref()
+            .filter(|given| given.session.is_connected())
+            .map(|given| given.session.last_heard());
+        let time = |news: &News| {
+            let silence = if news.priority == Priority::Call { RINGING.min(silence) } else { silence };
+            heard.map_or(0, |heard| heard.max(news.time) + silence).max(if news.grace > 0 {
+                news.time + news.grace
+            } else {
+                0
+            })
+        };
+        match due.news.iter().map(time).min() {
+            Some(time) if time > now => Next::Wait(time - now),
+            Some(_) => Next::Send(std::mem::take(&mut due.news), due.given.take()),
+            None => {
+                let mut others = all.remove(account).unwrap_or_default();
+                others.retain(|due| due.registration != registration);
+                all.extend((!others.is_empty()).then(|| (account.clone(), others)));
+                Next::End
+            }
+        }
+    }
+
+    fn put_back(&self, account: &BareJid, registration: u64, news: Vec<News>, given: Option<Unacknowledged>) {
+        if let Some(due) = find(&mut self.by_account.lock(), account, registration) {
+            if due.news.is_empty() {
+                due.given = given;
+            }
+            std::mem::replace(&mut due.news, news).into_iter().for_each(|newer| due.join(newer));
+        }
+    }
+}
+
+impl Due {
+    fn join(&mut self, newer: News) {
+        let same = self.news.iter().position(|news| news.from.bare_str() == newer.from.bare_str());
+        let joined = match same.or((self.news.len() >= CONVERSATIONS).then_some(0)) {
+            Some(at) => self.news.remove(at).join(newer),
+            None => newer,
+        };
+        self.news.push(joined);
+    }
+
+    /// A device that has the newest message is not woken for older ones.
+    fn forget_acknowledged(&mut self) {
+        if self.given.take_if(|given| !given.is_open()).is_some() {
+            self.news.clear();
+        }
+    }
+}
+
+impl Unacknowledged {
+    pub fn is_open(&self) -> bool {
+        self.delivery.saved.map_or(!self.delivery.is_acknowledged(), |id| self.session.has_unacknowledged(id))
+    }
+}
+
+fn find<'a>(
+    all: &'a mut HashMap<BareJid, Vec<Due>>,
+    account: &BareJid,
+    registration: u64,
+) -> Option<&'a mut Due> {
+    all.get_mut(account)?.iter_mut().find(|due| due.registration == registration)
+}

@@ -1,0 +1,155 @@
+//! This server's own push service: WebPush, which UnifiedPush is too, and with the operator's keys APNs and FCM.
+
+mod apns;
+mod fcm;
+pub mod webpush;
+
+use std::path::Path;
+use std::sync::OnceLock;
+use std::time::Duration;
+
+use hyper::http::request;
+use rustls_pki_types::PrivatePkcs8KeyDer;
+use rustls_pki_types::pem::PemObject;
+use tokio::sync::Semaphore;
+
+use super::news::Priority;
+use super::send::{Outcome, Summary};
+use crate::clock::Clock;
+use crate::config;
+use crate::http_client::{HttpClient, Reach};
+use crate::storage::push::{Endpoint, GatewayNode};
+use crate::telemetry::push::WakeUp;
+
+const PATIENCE: Duration = Duration::from_secs(10);
+const ANSWER_BYTES: usize = 4_096;
+/// Requests under way to the endpoints that accounts name, and as many to Apple and Google.
+const REQUESTS: usize = 1_024;
+/// Their tokens last an hour, and Apple refuses new ones more often than every twenty minutes.
+const TOKEN_SECONDS: u64 = 2_400;
+
+pub struct Gateway {
+    pub web: webpush::WebPush,
+    pub apns: Option<apns::Apns>,
+    pub fcm: Option<fcm::Fcm>,
+    to_anybody: Sender,
+    to_vendors: Sender,
+    clock: Clock,
+}
+
+struct Sender {
+    reach: Reach,
+    /// With the system's authorities it is made at its first use: they take time and memory, and many servers wake nobody.
+    client: OnceLock<Option<HttpClient>>,
+    turns: Semaphore,
+}
+
+impl Gateway {
+    /// The error names the key of the configuration.
+    pub fn new(settings: &config::Push, vapid_key: &[u8], clock: Clock) -> Result<Gateway, String> {
+        let reach = if settings.private_addresses { Reach::Any } else { Reach::Public };
+        let apns = settings
+            .apns
+            .key
+            .as_ref()
+            .map(|file| from_file("apns.key", file, |text| apns::Apns::new(&settings.apns, text)));
+        let fcm =
+            settings.fcm.service_account.as_ref().map(|file| {
+                from_file("fcm.service_account", file, |text| fcm::Fcm::new(&settings.fcm, text))
+            });
+        Ok(Gateway {
+            web: webpush::WebPush::new(vapid_key, reach)?,
+            apns: apns.transpose()?,
+            fcm: fcm.transpose()?,
+            to_anybody: Sender::new(reach, settings.ca.as_deref())?,
+            to_vendors: Sender::new(Reach::Any, settings.ca.as_deref())?,
+            clock,
+        })
+    }
+
+    pub(super) async fn send(
+        &self,
+        GatewayNode { node, endpoint }: &GatewayNode,
+        summary: &Summary,
+        domain: &str,
+    ) -> Outcome {
+        let now = self.clock.now() / 1000;
+        let sent = match (endpoint, &self.apns, &self.fcm) {
+            // A browser must show something for each push.
+            (Endpoint::Web { .. }, ..) if summary.priority == Priority::Silent => Ok(()),
+            (Endpoint::Web { url, p256dh, auth }, ..) => {
+                self.web.send(&self.to_anybody, [url, p256dh, auth], summary, domain, now).await
+            }
+            (Endpoint::Apns { token }, Some(apns), _) => {
+                apns.send(&self.to_vendors, token, node, summary, now).await
+            }
+            (Endpoint::Fcm { token }, _, Some(fcm)) => {
+                fcm.send(&self.to_vendors, token, node, summary, now).await
+            }
+            _ => Err((WakeUp::Refused, "this node has no key for the device's service".to_owned())),
+        };
+        sent.err().unwrap_or((WakeUp::Sent, String::new()))
+    }
+}
+
+impl Sender {
+    fn new(reach: Reach, authorities: Option<&Path>) -> Result<Sender, String> {
+        let client = match authorities {
+            Some(_) => Some(
+                HttpClient::reaching(reach, authorities, PATIENCE)
+                    .map_err(|error| format!("modules.push.ca: {error}"))?,
+            )
+            .into(),
+            None => OnceLock::new(),
+        };
+        Ok(Sender { reach, client, turns: Semaphore::new(REQUESTS) })
+    }
+
+    /// `is_gone` reads the status and the body of a failure. No client learns of either.
+    async fn post(
+        &self,
+        head: request::Builder,
+        body: Vec<u8>,
+        is_gone: fn(u16, &str) -> bool,
+    ) -> Result<String, Outcome> {
+        let _turn = self.turns.acquire().await;
+        let client =
+            self.client.get_or_init(|| HttpClient::reaching(self.reach, None, PATIENCE).ok()).as_ref();
+        let (status, answer) = client
+            .ok_or_else(|| failed("there is no TLS"))?
+            .exchange(head, body.into(), ANSWER_BYTES)
+            .await
+            .map_err(failed)?;
+        let answer = String::from_utf8_lossy(&answer.unwrap_or_default()).into_owned();
+        let result = match status.as_u16() {
+            200..300 => return Ok(answer),
+            status if is_gone(status, &answer) => WakeUp::Gone,
+            400 | 401 | 403 | 404 => WakeUp::Refused,
+            _ => WakeUp::Failed,
+        };
+        Err((result, format!("{status}: {answer:.200}")))
+    }
+}
+
+impl Summary {
+    /// A push service keeps it for so many seconds.
+    fn lifetime(&self) -> u64 {
+        if self.priority == Priority::Call { 30 } else { 86_400 }
+    }
+}
+
+fn failed(why: impl ToString) -> Outcome {
+    (WakeUp::Failed, why.to_string())
+}
+
+fn from_file<T>(key: &str, file: &Path, read: impl FnOnce(&str) -> Result<T, String>) -> Result<T, String> {
+    let bytes = std::fs::read(file).map_err(|error| error.to_string());
+    let text = bytes.and_then(|bytes| {
+        crate::saved_text::decoded(&bytes).map_err(|line| format!("line {line} is not UTF-8"))
+    });
+    text.and_then(|text| read(&text)).map_err(|why| format!("modules.push.{key}: {}: {why}", file.display()))
+}
+
+fn pkcs8(pem: &str) -> Result<PrivatePkcs8KeyDer<'static>, String> {
+    PrivatePkcs8KeyDer::from_pem_slice(pem.as_bytes()).map_err(|_| "it has no PRIVATE KEY in PEM".to_owned())
+}

@@ -1,0 +1,151 @@
+"""SASL2, Bind 2, FAST and devices."""
+import base64
+import hashlib
+import hmac
+import re
+import statistics
+import time
+
+import lab
+from checks import long, short
+from clients import client
+from devices import BIND, FAST, SASL2, Device, attribute, device, encode, has, text_of
+from servers import Meerkat, meerkats
+from wire import SM, chat
+
+EXPIRED, CAM = "<credentials-expired", "xmlns='urn:xmpp:cam:0'"
+
+
+async def returns(phone, friend, node=None):
+    phone.wire.abort()
+    friend.send(chat(phone.full, "meanwhile"))
+    has(await phone.by_token(inline=f"<resume {SM} h='1' previd='{phone.previd}'/>{BIND}", node=node), "<resumed", "h='1'", phone.full)
+    await phone.wire.expect("meanwhile</body>")
+
+
+@short
+async def one_request_binds_or_resumes():
+    server = await Meerkat().start()
+    phone, friend = await device(server), await client(server)
+    assert re.fullmatch(f"{phone.jid}/app/[0-9a-f]{{12}}", phone.full), phone.full
+    await returns(phone, friend)
+    former, address = phone.wire, phone.full
+    inactive = BIND.replace("</bind>", "<inactive xmlns='urn:xmpp:csi:0'/></bind>")
+    has(await phone.by_token(inline=f"<resume {SM} h='0' previd='none'/>{inactive}"), "<failed", "<bound", "<metadata", address)
+    await former.expect("<conflict")
+    await phone.ask("<ping xmlns='urn:xmpp:ping'/>", type="get")
+    (await client(server, phone.user)).send(chat(friend.jid, "from the desk"))
+    await phone.wire.expect("<sent xmlns='urn:xmpp:carbons:2'.*from the desk")
+    has(await phone.by_password(inline=""), "<success", "xmpp-bind")
+    has(await phone.ask("<bind xmlns='urn:ietf:params:xml:ns:xmpp-bind'><resource>old</resource></bind>"), "/old<")
+
+
+@short
+async def scram_shows_a_downgrade_and_gains_keys():
+    server = await Meerkat().start()
+    salted = hashlib.pbkdf2_hmac("sha1", b"secret", b"salt of old", 4096)
+    keys = hashlib.sha1(hmac.digest(salted, b"Client Key", "sha1")).digest(), hmac.digest(salted, b"Server Key", "sha1")
+    (file := server.folder / "old.csv").write_text(
+        f"jid,keys\nold@{server.domain},SCRAM-SHA-1$4096:{encode('salt of old')}${encode(keys[0])}:{encode(keys[1])}\n")
+    await server.ctl(f"account importUsers --filename {file}")
+    phone = Device(server, "old")
+    has(await phone.by_scram(256), "<not-authorized")
+    has(await phone.by_scram(1, inline=f"{BIND}<upgrade xmlns='urn:xmpp:sasl:upgrade:0'>UPGR-SCRAM-SHA-256</upgrade>"), "<continue")
+    task = await phone.say(f"<next {SASL2} task='UPGR-SCRAM-SHA-256'/>")
+    salted = hashlib.pbkdf2_hmac("sha256", b"secret", base64.b64decode(text_of("salt", task)), int(attribute("iterations", task)))
+    has(await phone.say(f"<task-data {SASL2}><hash xmlns='urn:xmpp:scram-upgrade:0'>{encode(salted)}</hash></task-data>"), "<bound")
+    has(await phone.by_scram(256, "p=tls-server-end-point"), "<bound")
+
+    offered = re.findall("<mechanism>(.*?)<", re.search("<authentication.*?<inline", phone.wire.features)[0])
+    bindings = re.findall("<channel-binding type='(.*?)'", phone.wire.features)
+    seen = "\x1f".join("\x1e".join(sorted(names)) for names in (offered, bindings))
+    assert phone.challenge["h"] == encode(hashlib.sha256(seen.encode()).digest())
+    has(await phone.by_scram(256, "y"), "<failure")
+
+
+@short
+async def tokens_rotate_and_end():
+    server = await Meerkat("auth.fast.rotate_hours = 0").start()
+    phone = await device(server, binding="ENDP")
+    first = phone.token
+    # A lost answer locks nobody out; the use of the new token ends the old one.
+    for token in (first, first, None):
+        has(await phone.by_token(token), "<bound", "<token")
+    has(await phone.by_token(first), EXPIRED)
+    has(await phone.by_token(mechanism="HT-SHA-256-NONE"), EXPIRED)
+    has(await phone.by_token(channel=b"a proof that was heard on another channel"), EXPIRED)
+    has(await Device(server, phone.user, "ENDP").by_token(phone.token), EXPIRED)
+    await server.stop()
+    assert not any(phone.token.encode() in file.read_bytes() for file in server.folder.rglob("*") if file.is_file())
+    await server.start()
+    has(await phone.by_token(fast="invalidate='true'"), "<bound")
+    has(await phone.by_token(), EXPIRED)
+
+    for words, condition in (("changeUserPassword --newPassword other", EXPIRED), ("banUser --reason spam", "<account-disabled"),
+                             ("removeUser", EXPIRED)):
+        phone = await device(server)
+        await server.ctl(f"account {words} --user {phone.jid}")
+        has(await phone.by_token(), condition)
+    token = phone.token
+    await phone.wire.register(phone.user)
+    await phone.by_password()
+    has(await phone.by_token(token), EXPIRED)
+
+
+@short
+async def devices_are_listed_and_revoked():
+    server = await Meerkat("modules.devices.per_account = 3").start()
+    phone = await device(server)
+    has(await phone.by_token(), "<bound")
+    for _ in range(4):
+        tablet = await device(server, phone.user)
+    listed = [known["id"] for known in await server.data(f"device list --user {phone.jid}")]
+    assert len(listed) == 3 and listed[0] == phone.full[-12:], listed
+    has(await tablet.ask(f"<list {CAM}/>", type="get"), listed[0], ">Phone<", "<fast")
+    has(await tablet.ask(f"<revoke {CAM} id='{listed[0]}'/>"), "password-reset-required")
+    await server.ctl(f"device revoke --user {phone.jid} --id {tablet.full[-12:]}")
+    for revoked in (phone, tablet):
+        await revoked.wire.expect("revoked")
+        has(await revoked.by_token(), EXPIRED)
+    return (await server.ctl(f"device list --user {phone.jid}")).splitlines()[0]
+
+
+@long
+async def a_wrong_token_tells_nothing_of_accounts():
+    server = await Meerkat("auth.failed_logins_per_address = 1000").start()
+    users = (await device(server)).user, "nobody"
+    answers, times = set(), {user: [] for user in users}
+    for user in users * 60:
+        await (stranger := Device(server, user)).connect()
+        began = time.perf_counter()
+        answers.add(await stranger.say(stranger.request(stranger.mechanism, f"{user}\0{'x' * 32}", f"<fast {FAST}/>")))
+        times[user].append(time.perf_counter() - began)
+        stranger.wire.abort()
+    # The quickest are those that nothing else on the machine has held up.
+    known, unknown = (statistics.median(sorted(each)[:10]) * 1000 for each in times.values())
+    assert len(answers) == 1 and 0.5 < known / unknown < 2, (answers, known, unknown)
+    return f"{known:.2f} ms for an account, {unknown:.2f} ms for none"
+
+
+@long
+async def xmpp_js_keeps_its_token_across_nodes():
+    one, two, _ = await meerkats(3, "auth.fast.rotate_hours = 0")
+    phone = await device(one)
+    await returns(phone, await client(one), two)
+
+    async def log_in(service, **credentials):
+        return await lab.Script("fast", service=service, domain=one.domain, username=phone.user, **credentials).expect()
+
+    first = await log_in(f"wss://{one.domain}:5443/ws-xmpp", password="secret")
+    second = await log_in(f"xmpp://{two.address}:5222", token=first["token"])
+    assert second["jid"] == first["jid"] and second["token"]["token"] != first["token"]["token"], (first, second)
+    await one.database.stop()
+    # No failure of SASL, at which clients throw their tokens away.
+    has((await log_in(f"xmpp://{two.address}:5222", token=second["token"]))["failure"], "<resource-constraint")
+    await one.database.start()
+
+    async def is_back():
+        return "jid" in await log_in(f"xmpp://{one.address}:5222", token=second["token"])
+    await lab.until(is_back, "a login by the same token")
+    await lab.until(lambda: two.ctl(f"device revoke --user {phone.jid} --id {first['jid'][-12:]}", code=None), "a revocation")
+    has((await log_in(f"xmpp://{one.address}:5222", token=second["token"]))["failure"], EXPIRED)

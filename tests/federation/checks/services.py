@@ -1,0 +1,119 @@
+"""Invitations, the captcha, commands, TURN and the proxy for files."""
+import asyncio
+import os
+import re
+
+import lab
+from checks import long, short
+from clients import client
+from devices import Device, attribute, command, device, field, form, has
+from servers import Meerkat
+
+ADMIN = "http://jabber.org/protocol/admin"
+
+
+async def newcomer(server, user, token=None):
+    await (made := Device(server, user)).connect()
+    made.jid = server.domain
+    made.welcome = token and await made.ask(f"<preauth xmlns='urn:xmpp:pars:0' token='{token}'/>")
+    return made
+
+
+async def register(made, **more):
+    fields = {"FORM_TYPE": "jabber:iq:register", "username": made.user, "password": "secret", **more}
+    return await made.ask(f"<query xmlns='jabber:iq:register'>{form(fields)}</query>")
+
+
+def token_in(text):
+    return re.search(r"preauth=([\w-]+)", text)[1]
+
+
+@short
+async def an_invitation_makes_one_account_and_a_contact():
+    server = await Meerkat('modules.register.open = false\nmodules.invites.who = "everybody"').start()
+    has(await register(await newcomer(server, "tybalt")), "<error")
+    token = token_in(await server.ctl(f"invite create --domain {server.domain} --username juliet"))
+    has(await register(await newcomer(server, "tybalt", token)), "for the name juliet")
+    has(await register(await newcomer(server, "juliet", token)), "type='result'")
+    has((await newcomer(server, "juliet", token)).welcome, "used up")
+
+    juliet = await client(server, "juliet")
+    token = token_in(await juliet.ask(server.domain, command("urn:xmpp:invite#invite"), "landing-url", type="set"))
+    answers = await asyncio.gather(*map(register, [await newcomer(server, f"romeo{number}", token) for number in range(4)]))
+    assert sum("type='result'" in answer for answer in answers) == 1, answers
+    await juliet.expect("jid='romeo", "subscription='both'")
+
+    token, nurse = token_in(await juliet.ask(server.domain, command("urn:xmpp:invite#invite"), type="set")), await client(await Meerkat().start())
+    nurse.send(f"<presence type='subscribe' to='{juliet.jid}'><preauth xmlns='urn:xmpp:pars:0' token='{token}'/></presence>")
+    await nurse.expect("<presence", f"from='{juliet.full}'")
+
+    token = token_in(await server.ctl(f"invite create --domain {server.domain} --uses 5"))
+    invite, = await server.data("invite list")
+    await server.ctl(f"invite revoke --id {invite['id']}")
+    has((await newcomer(server, "late", token)).welcome, "item-not-found")
+
+
+@short
+async def a_captcha_takes_one_answer():
+    server = await Meerkat("modules.register.captcha = true").start()
+    script = await newcomer(server, "script")
+    has(await script.ask("<query xmlns='jabber:iq:register'/>", type="get"), "var='ocr'", "urn:xmpp:bob")
+    has(await register(script, ocr="wrong"), "not the digits")
+    has(await register(script, ocr="wrong"), "needs a new form")
+    has(await script.by_password(), "<not-authorized")
+
+
+@short
+async def admins_have_the_commands_of_the_tool():
+    server = await Meerkat('general.admins = ["prince@DOMAIN"]').start()
+    await server.ctl(f"account registerUser --domain {server.domain} --username prince --password secret")
+    prince, other, jid = await client(server, "prince"), await client(server), f"paris@{server.domain}"
+    prince.xmpp.register_plugin("xep_0050")
+    commands = prince.xmpp["xep_0050"]
+    nodes = {node for _, node, _ in (await commands.get_commands(server.domain))["disco_items"]["items"]}
+    assert {f"{ADMIN}#add-user", "account#countUsers", "device#revoke"} <= nodes, nodes
+
+    async def run(node, **values):
+        asked = (await commands.send_command(server.domain, node))["command"]
+        asked["form"].set_values(values)
+        asked["form"]["type"] = "submit"
+        return str(await commands.send_command(server.domain, node, action="complete", payload=asked["form"], sessionid=asked["sessionid"]))
+
+    await run(f"{ADMIN}#add-user", accountjid=jid, password="secret", **{"password-verify": "secret"})
+    paris = await device(server, "paris")
+    has(await run("account#listUsers", domain=server.domain), jid)
+    assert field("onlineusersnum", await prince.ask(server.domain, command(f"{ADMIN}#get-online-users-num"), type="set")) == "3"
+    await run(f"{ADMIN}#announce", announcement="Peace")
+    await other.expect("Peace")
+    await other.ask(server.domain, command("account#removeUser", {"user": jid}), "<forbidden", type="set")
+    await run(f"{ADMIN}#disable-user", accountjids=[jid])
+    has(await paris.by_password(), "<account-disabled")
+
+
+@long
+async def coturn_takes_the_passwords():
+    name, address = lab.new_host("turn")
+    lab.spawn(["turnserver", "-n", "-L", address, "-E", address, "--use-auth-secret", "--static-auth-secret=shared", f"--realm={name}",
+               "--no-cli", "--no-tls", "--no-dtls", "--log-file=stdout", "--pidfile=turn.pid", "--db=turn.db"], lab.FOLDER / "turn.log")
+    server = await Meerkat(f'modules.external_services.services = [{{ kind = "turn", host = "{name}", secret = "shared" }}]').start()
+    service = await (await client(server)).ask(server.domain, "<services xmlns='urn:xmpp:extdisco:2'/>")
+    await lab.listens(address, 3478)
+    call = f"turnutils_uclient -y -c -n 2 -p {attribute('port', service)} -u {attribute('username', service)} {attribute('host', service)} -w"
+    has(await asyncio.to_thread(lab.shell, f"{call} {attribute('password', service)}"), "tot_recv_msgs=4")
+    has(await asyncio.to_thread(lab.shell, f"! {call} wrong"), "Cannot complete Allocation")
+
+
+@short
+async def a_file_crosses_the_proxy():
+    server = Meerkat()
+    server.configure(f'modules.proxy = {{ enabled = true, ip = "{server.address}" }}')
+    await server.start()
+    sender, receiver, file, received = await client(server), await client(server), os.urandom(300_000), bytearray()
+    for party in (sender, receiver):
+        party.xmpp.register_plugin("xep_0065", {"auto_accept": True})
+    receiver.xmpp.add_event_handler("socks5_data", received.extend)
+    stream = await sender.xmpp["xep_0065"].handshake(receiver.xmpp.boundjid)
+    await stream.write(file)
+    await lab.until(lambda: received == file, "the file")
+    activate = f"<query xmlns='http://jabber.org/protocol/bytestreams' sid='none'><activate>{receiver.full}</activate></query>"
+    await sender.ask(f"proxy.{server.domain}", activate, "item-not-found", type="set")

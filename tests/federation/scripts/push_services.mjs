@@ -1,0 +1,48 @@
+// Plays a WebPush service, APNs and FCM. It checks each signature, decrypts by http_ece, and tells what a device would get.
+// A device whose name has "gone" is unknown, and the first try for one with "busy" fails.
+import assert from "node:assert";
+import crypto from "node:crypto";
+import { readFileSync } from "node:fs";
+import { createSecureServer } from "node:http2";
+import { buffer } from "node:stream/consumers";
+import ece from "http_ece";
+
+const { address, host, pem, apple, google } = JSON.parse(process.argv[2]);
+const tell = (told) => console.log(JSON.stringify(told));
+const [privateKey, authSecret, tried] = [crypto.createECDH("prime256v1"), crypto.randomBytes(16).toString("base64url"), new Set()];
+
+function claims(token, key) {
+  const [header, body, signature] = token.split(".");
+  assert(crypto.verify("sha256", Buffer.from(`${header}.${body}`), { ...key, dsaEncoding: "ieee-p1363" }, Buffer.from(signature, "base64url")));
+  return JSON.parse(Buffer.from(body, "base64url"));
+}
+
+function read({ url, headers: { authorization }, httpVersion }, body) {
+  const device = url.split("/").pop();
+  if (url.startsWith("/3/device/")) {
+    assert.deepEqual([httpVersion, claims(authorization.slice("bearer ".length), { key: readFileSync(apple) }).iss], ["2.0", "TEAM"]);
+    return { device, ...JSON.parse(body).aps.alert };
+  }
+  if (url === "/v1/projects/app/messages:send") {
+    assert.equal(authorization, "Bearer granted");
+    const { token, data } = JSON.parse(body).message;
+    return { device: token, ...data };
+  }
+  const [, token, vapid] = authorization.match(/^vapid t=(.*), k=(.*)/);
+  const [x, y] = [1, 33].map((at) => Buffer.from(vapid, "base64url").toString("base64url", at, at + 32));
+  assert.equal(claims(token, { format: "jwk", key: { kty: "EC", crv: "P-256", x, y } }).aud, `https://${host}`);
+  return { device, ...JSON.parse(ece.decrypt(body, { version: "aes128gcm", privateKey, authSecret })) };
+}
+
+createSecureServer({ cert: readFileSync(pem), key: readFileSync(pem), allowHTTP1: true }, async (request, response) => {
+  const body = await buffer(request);
+  if (request.url === "/token") {
+    claims(new URLSearchParams(body.toString()).get("assertion"), { key: readFileSync(google) });
+    return response.end('{"access_token": "granted"}');
+  }
+  const told = read(request, body);
+  const status = told.device.includes("gone") ? 410 : told.device.includes("busy") && !tried.has(told.device) ? 503 : 200;
+  tried.add(told.device);
+  response.writeHead(status).end();
+  tell({ ...told, status, at: Date.now() / 1000 });
+}).listen(443, address, () => tell({ p256dh: privateKey.generateKeys("base64url"), auth: authSecret }));

@@ -1,0 +1,118 @@
+//! A stream as a row of elements that each stand alone, as WebSocket (RFC 7395 section 3.3) and BOSH (XEP-0206) carry it.
+//!
+//! Everything is written as for TCP, and cut here: no writer knows its transport.
+
+use memchr::{memchr, memchr2};
+
+/// Stands behind each WebSocket message in the bytes for a [`crate::Scanner::framed`]. No XML has it.
+pub const BOUNDARY: u8 = 0x1E;
+
+/// Strophe.js compares the bytes of the end, and the first six of the header.
+const CLOSE: &[u8] = br#"<close xmlns="urn:ietf:params:xml:ns:xmpp-framing" />"#;
+const OPEN: &[u8] = b"<open xmlns='urn:ietf:params:xml:ns:xmpp-framing'";
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Piece<'a> {
+    /// The attributes of the response header, behind its namespaces.
+    Header(&'a [u8]),
+    Element(&'a [u8]),
+    End,
+}
+
+/// Cuts whole elements that this server has written.
+pub fn pieces(mut bytes: &[u8]) -> impl Iterator<Item = Piece<'_>> {
+    std::iter::from_fn(move || {
+        if let Some(rest) = bytes.strip_prefix(crate::stream::header::BEGINNING) {
+            let end = tag_end(rest, 0)?;
+            bytes = &rest[end + 1..];
+            return Some(Piece::Header(&rest[..end]));
+        }
+        if bytes.starts_with(b"</") {
+            bytes = &[];
+            return Some(Piece::End);
+        }
+        bytes.split_off(..element_length(bytes)?).map(Piece::Element)
+    })
+}
+
+impl<'a> Piece<'a> {
+    /// Its bytes, with the namespace that it had from the stream's header.
+    pub fn standing_alone(self) -> [&'a [u8]; 3] {
+        let element = match self {
+            Piece::Header(attributes) => return [OPEN, attributes, b"/>"],
+            Piece::End => return [CLOSE, b"", b""],
+            Piece::Element(element) => element,
+        };
+        let (name, rest) =
+            element.split_at(element.iter().take_while(|byte| !matches!(byte, b' ' | b'/' | b'>')).count());
+        match name {
+            _ if name.starts_with(b"<stream:") => {
+                [name, b" xmlns:stream='http://etherx.jabber.org/streams'", rest]
+            }
+            _ if rest.starts_with(b" xmlns=") => [element, b"", b""],
+            _ => [name, b" xmlns='jabber:client'", rest],
+        }
+    }
+}
+
+fn element_length(bytes: &[u8]) -> Option<usize> {
+    let (mut at, mut depth) = (0, 0);
+    loop {
+        let start = at + memchr(b'<', &bytes[at..])?;
+        at = tag_end(bytes, start)? + 1;
+        depth += if bytes[start + 1] == b'/' { -1 } else { i32::from(bytes[at - 2] != b'/') };
+        if depth <= 0 {
+            return Some(at);
+        }
+    }
+}
+
+/// Canonical values stand in apostrophes, and may have a `>`.
+fn tag_end(bytes: &[u8], mut at: usize) -> Option<usize> {
+    loop {
+        at += memchr2(b'>', b'\'', &bytes[at..])?;
+        if bytes[at] == b'>' {
+            return Some(at);
+        }
+        at += memchr(b'\'', &bytes[at + 1..])? + 2;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{Element, Frame, Limits, Scanner, Stanza, StreamCondition, ns};
+
+    #[test]
+    fn each_element_stands_alone_whatever_its_values_look_like() {
+        let stanza =
+            r#"<message id="'/>"><x xmlns='urn:x' a='/>"' b="'>">it's /> <y/><![CDATA[</x>]]></x></message>"#;
+        let mut written = Vec::new();
+        Stanza::read(stanza.as_bytes()).unwrap().write(&mut written);
+        written.extend(b"<presence/><r xmlns='urn:xmpp:sm:3'/><stream:error></stream:error></stream:stream>");
+        let read = pieces(&written)
+            .map(|piece| Element::parse(&piece.standing_alone().concat()).unwrap().ns().to_owned());
+        assert_eq!(read.collect::<Vec<_>>(), [ns::CLIENT, ns::CLIENT, ns::SM, ns::STREAM, ns::FRAMING]);
+    }
+
+    fn behind_open(message: &[u8]) -> Result<Option<Frame>, StreamCondition> {
+        let mut scanner = Scanner::framed(Limits::default());
+        scanner.feed(&[OPEN, b" to='a'></open>", &[BOUNDARY], message, &[BOUNDARY]].concat());
+        assert!(
+            matches!(scanner.next(), Ok(Some(Frame::Header(header))) if header.to.as_deref() == Some("a"))
+        );
+        scanner.next().map_err(|error| error.condition)
+    }
+
+    /// RFC 7395 section 3.3.3.
+    #[test]
+    fn a_message_is_a_document() {
+        assert!(matches!(
+            behind_open(b"<?xml version='1.0'?><presence xmlns='jabber:client'/>"),
+            Ok(Some(Frame::Stanza(_)))
+        ));
+        assert!(matches!(behind_open(CLOSE), Ok(Some(Frame::Close))));
+        assert_eq!(behind_open(b"<message><body>").err(), Some(StreamCondition::NotWellFormed));
+        assert_eq!(behind_open(b"{}").err(), Some(StreamCondition::BadFormat));
+    }
+}

@@ -1,0 +1,165 @@
+//! A login with all that follows it in one request: SASL2 (XEP-0388) with resumption (XEP-0198 section 9), Bind 2
+//! (XEP-0386) and tokens (XEP-0484).
+
+use crate::forms::parse_boolean;
+use crate::jid::{BareJid, Jid};
+use crate::ns;
+use crate::sasl::{Mechanism, Offer, ScramHash, ScramSecret};
+use crate::sm::{Enable, Resume};
+use crate::stream::before_auth::ExpectAuth;
+use crate::stream::bind::{ExpectBind, conforming};
+use crate::stream::core::Core;
+use crate::stream::login::{Login, with_data};
+use crate::stream::{Action, Sasl2, Settings, State, features, upgrade};
+use crate::xml::element::Element;
+
+/// Of a tag, and of the names of a device and its software. The rest is cut off.
+const NAME_CHARACTERS: usize = 64;
+
+/// The wishes of `<authenticate/>`, which count once the client has proved who it is.
+#[derive(Debug, Default)]
+pub struct Inline {
+    /// Only one with an id.
+    pub agent: Option<UserAgent>,
+    pub resume: Option<Resume>,
+    pub bind: Option<Bind2>,
+    /// A token for this mechanism, which the stream offers.
+    pub token: Option<Mechanism>,
+    /// The tokens that the device has are to end.
+    pub invalidate: bool,
+    /// The keys that upgrade tasks have made.
+    pub secrets: Vec<ScramSecret>,
+    pub(super) upgrades: Vec<ScramHash>,
+}
+
+#[derive(Debug, Clone)]
+pub struct UserAgent {
+    pub id: String,
+    pub software: String,
+    pub device: String,
+}
+
+#[derive(Debug, Default)]
+pub struct Bind2 {
+    /// Fit for a resource; it may be empty.
+    pub tag: String,
+    pub carbons: bool,
+    pub enable: Option<Enable>,
+    pub inactive: bool,
+}
+
+/// The session that a login came to.
+#[derive(Debug)]
+pub enum InlineSession {
+    Resumed(Jid),
+    Bound {
+        jid: Jid,
+        is_managed: bool,
+    },
+    /// None was asked for, or none can be had: the bind of RFC 6120 is offered, and says why.
+    None,
+}
+
+/// The client has proved who it is, and has not been told yet.
+#[derive(Debug)]
+pub(super) struct Proved {
+    pub auth: ExpectAuth,
+    pub login: Login,
+    pub inline: Box<Inline>,
+    /// The mechanism's last message, until it is sent.
+    pub data: Vec<u8>,
+}
+
+impl Inline {
+    pub(super) fn parse(authenticate: &Element, offer: &Offer) -> Inline {
+        let name_in = |parent: &Element, name| -> String {
+            let text = parent.find(name, parent.ns()).map(Element::content).unwrap_or_default();
+            text.trim().chars().filter(|character| !character.is_control()).take(NAME_CHARACTERS).collect()
+        };
+        let agent = authenticate.find("user-agent", ns::SASL2).and_then(|agent| {
+            let id = agent.attribute("id").filter(|id| !id.is_empty())?.to_owned();
+            Some(UserAgent { id, software: name_in(agent, "software"), device: name_in(agent, "device") })
+        });
+        let bind = authenticate.find("bind", ns::BIND2).map(|bind| Bind2 {
+            tag: name_in(bind, "tag"),
+            carbons: bind.find("enable", ns::CARBONS).is_some(),
+            enable: bind.find("enable", ns::SM).map(Enable::parse),
+            inactive: bind.find("inactive", ns::CSI).is_some(),
+        });
+        let of_fast = |name, attribute| authenticate.find(name, ns::FAST)?.attribute(attribute);
+        // One that cannot be read is answered as one of a session that is not there.
+        let resume = |resume| Resume::parse(resume).unwrap_or(Resume { previd: String::new(), h: 0 });
+        Inline {
+            agent,
+            bind,
+            resume: authenticate.find("resume", ns::SM).map(resume),
+            token: of_fast("request-token", "mechanism").and_then(|name| offer.find_token(name)),
+            invalidate: of_fast("fast", "invalidate").and_then(parse_boolean) == Some(true),
+            secrets: Vec::new(),
+            upgrades: upgrade::requested(authenticate, offer),
+        }
+    }
+
+    fn conform_to(&mut self, account: &BareJid) {
+        self.bind.iter_mut().for_each(|bind| bind.tag = conforming(account, &bind.tag));
+    }
+}
+
+impl Proved {
+    pub(super) fn ask_for_session(mut self, core: &mut Core) -> State {
+        self.inline.conform_to(&self.login.account);
+        core.act(Action::Inline {
+            account: self.login.account.clone(),
+            inline: std::mem::take(&mut self.inline),
+        });
+        State::WaitInline(self)
+    }
+
+    /// The stream goes on without a new header. A resumed one has no features (XEP-0198 section 9).
+    pub(super) fn succeed(mut self, session: InlineSession, results: Vec<Element>, core: &mut Core) -> State {
+        let jid = match &session {
+            InlineSession::Resumed(jid) | InlineSession::Bound { jid, .. } => jid.clone(),
+            InlineSession::None => self.login.account.jid(),
+        };
+        let identifier = Element::new("authorization-identifier", ns::SASL2).text(jid.as_str());
+        core.send_element(
+            &Element::new("success", ns::SASL2)
+                .children(self.take_data())
+                .child(identifier)
+                .children(results),
+        );
+        let (host, expect) = (self.login.host.clone(), ExpectBind::new(self.login, self.auth.lang));
+        let is_on: &[&str] = match session {
+            InlineSession::Resumed(_) => return expect.resumed(core),
+            // A client that is offered it again enables it twice, which ends the stream.
+            InlineSession::Bound { is_managed: true, .. } => &[ns::BIND, ns::SESSION, ns::SM],
+            InlineSession::Bound { .. } => &[ns::BIND, ns::SESSION],
+            InlineSession::None => &[],
+        };
+        let mut out = Vec::new();
+        features::write_without(&features::after_auth(&core.settings, &host), is_on, &mut out);
+        core.send(out);
+        if jid.is_full() { expect.establish(jid, false, core) } else { State::ExpectBind(expect) }
+    }
+
+    pub(super) fn take_data(&mut self) -> Option<Element> {
+        let data = std::mem::take(&mut self.data);
+        (!data.is_empty()).then(|| with_data("additional-data", ns::SASL2, &data))
+    }
+}
+
+/// The same for every `from`, so that it betrays no account.
+pub(super) fn feature(settings: &Settings, sasl2: &Sasl2, offer: &Offer) -> Element {
+    let named = |ns| move |mechanism: Mechanism| Element::new("mechanism", ns).text(mechanism.name());
+    let at_bind = sasl2.bind_features.iter().map(|var| Element::new("feature", ns::BIND2).attr("var", var));
+    let inline = Element::new("inline", ns::SASL2)
+        .children(settings.resumption.then(|| Element::new("sm", ns::SM)))
+        .child(Element::new("bind", ns::BIND2).child(Element::new("inline", ns::BIND2).children(at_bind)))
+        .children(
+            sasl2.fast.then(|| Element::new("fast", ns::FAST).children(offer.tokens().map(named(ns::FAST)))),
+        );
+    Element::new("authentication", ns::SASL2)
+        .children(offer.mechanisms().iter().copied().map(named(ns::SASL2)))
+        .child(inline)
+        .children(upgrade::features(offer))
+}
