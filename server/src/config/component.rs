@@ -1,5 +1,8 @@
 //! `[[component]]`.
 
+use std::fmt;
+use std::str::FromStr;
+
 use super::words::words;
 use super::{Config, Domain, Secret, Tables};
 
@@ -19,8 +22,9 @@ settings! {
         now wait_seconds: u32 = 0, in 0..=2_592_000;
         /// The served domains that list it and grant it what follows. Absent: the one right above its name.
         now hosts: Option<Vec<Domain>> = None, like "[\"localhost\"]";
-        /// Namespaces of IQs that it answers in place of the server (XEP-0355).
-        now delegate: Vec<String> = vec![];
+        /// Namespaces of IQs that it answers in place of the server (XEP-0355). With names of attributes behind one, as
+        /// "urn:xmpp:mam:2 node", it gets only the requests that have them all.
+        now delegate: Vec<Delegated> = vec![];
         /// Its rights over accounts (XEP-0356).
         section privileges: Privileges = Privileges::default();
     }
@@ -83,6 +87,29 @@ words! {
         None = "none",
         ManagedEntity = "managed_entity",
         Roster = "roster",
+    }
+}
+
+/// A namespace, with its filtering attributes (XEP-0355 section 4.1).
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Delegated {
+    pub namespace: String,
+    pub attributes: Vec<String>,
+}
+
+impl FromStr for Delegated {
+    type Err = ();
+
+    fn from_str(text: &str) -> Result<Delegated, ()> {
+        let mut words = text.split_whitespace().map(str::to_owned);
+        Ok(Delegated { namespace: words.next().ok_or(())?, attributes: words.collect() })
+    }
+}
+
+impl fmt::Display for Delegated {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.namespace)?;
+        self.attributes.iter().try_for_each(|name| write!(f, " {name}"))
     }
 }
 

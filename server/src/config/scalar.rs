@@ -4,10 +4,14 @@ use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
 use std::str::FromStr;
 
+use xmpp_core::BareJid;
+
 use super::cluster::{HostPort, NodeName, Seed};
+use super::component::Delegated;
 use super::error::Fault;
 use super::events::{Broker, TopicName};
 use super::read::Reader;
+use super::s2s::DomainPattern;
 use super::schema::{Key, Setting, Shown, Toml};
 use super::source::{Content, Node, parse_value};
 use super::values::{Domain, Limit, LogFilter, Network, Secret, Uri};
@@ -270,8 +274,9 @@ from_text! {
     SocketAddr: "an IP address with a port, as \"192.0.2.53:53\"",
     Network: "an IP address, or a network as \"10.0.0.0/8\"",
     Domain: "a domain name",
-    xmpp_core::BareJid: "the address of an account, as \"juliet@example.com\"",
-    super::DomainPattern: "a domain name, or \"*.\" and one",
+    BareJid: "the address of an account, as \"juliet@example.com\"",
+    DomainPattern: "a domain name, or \"*.\" and one",
+    Delegated: "a namespace, and behind it any names of attributes",
     LogFilter: "a part of the server and a level, as \"server::c2s=debug\"",
     Uri: "a URI, as \"mailto:abuse@example.com\"",
     Broker: "a host and a port, as \"127.0.0.1:19094\"",

@@ -9,7 +9,7 @@ use futures_util::future::join_all;
 use parking_lot::Mutex;
 use xmpp_core::{Element, Jid, Kind, Stanza, StanzaError, Type, ns};
 
-use crate::config::{Component, Config};
+use crate::config::{Component, Config, Delegated};
 use crate::module_registry::{Module, RegistryBuilder};
 use crate::router::hooks::{Answer, OnReceived, OnRemote, RoutedStanza, Verdict};
 use crate::router::routes::{Destination, RouteEvent};
@@ -47,9 +47,8 @@ impl OnRemote for Delegation {
         if component.delegate.is_empty() {
             return;
         }
-        let delegated = |namespace| Element::new("delegated", ns::DELEGATION).attr("namespace", namespace);
         let delegation =
-            Element::new("delegation", ns::DELEGATION).children(component.delegate.iter().map(delegated));
+            Element::new("delegation", ns::DELEGATION).children(component.delegate.iter().map(announcement));
         for host in self.live.load().hosts_of(component) {
             let message = Stanza::message(Type::None).with_from(host.jid()).with_to(component.name.jid());
             router.answer_remote(Some(instance), message.with_child(&delegation));
@@ -99,9 +98,12 @@ impl Delegation {
             (ns::DISCO_ITEMS, false) => BARE_ITEMS,
             (namespace, _) => namespace,
         };
-        let manager = config
-            .components_of(to.domain())
-            .find(|c| c.delegate.iter().any(|delegated| delegated == namespace))?;
+        let is_for = |delegated: &Delegated| {
+            delegated.namespace == namespace
+                && delegated.attributes.iter().all(|name| query.element().attribute(name).is_some())
+        };
+        let manager =
+            config.components_of(to.domain()).find(|component| component.delegate.iter().any(is_for))?;
         // Section 4.3.1: its own requests reach the server.
         if routed.instance().is_some() && config.component(from.domain()) == Some(manager) {
             return None;
@@ -124,7 +126,7 @@ impl Delegation {
         let delegated: Vec<(Jid, &String)> = config
             .components_of(host.as_str())
             .flat_map(|component| {
-                component.delegate.iter().map(|namespace| (component.name.jid(), namespace))
+                component.delegate.iter().map(|delegated| (component.name.jid(), &delegated.namespace))
             })
             .filter(|(_, namespace)| !namespace.starts_with(ns::DELEGATION))
             .collect();
@@ -172,6 +174,11 @@ impl Delegation {
         };
         self.nested.lock().entry(key).or_insert(info.elements().cloned().collect()).clone()
     }
+}
+
+fn announcement(Delegated { namespace, attributes }: &Delegated) -> Element {
+    let filters = attributes.iter().map(|name| Element::new("attribute", ns::DELEGATION).attr("name", name));
+    Element::new("delegated", ns::DELEGATION).attr("namespace", namespace).children(filters)
 }
 
 /// Section 4.3. `None`: the component is away.

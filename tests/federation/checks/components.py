@@ -117,6 +117,16 @@ async def delegation_and_privileges():
     await gate.expect("type='unavailable'", nurse.full)
 
 
+@short
+async def a_filter_delegates_only_requests_with_its_attribute():
+    server = await Meerkat(GATE + 'delegate = ["urn:xmpp:mam:2 node"]').start()
+    juliet, gate = await client(server), await component(server)
+    await gate.expect("<delegated", "<attribute name='node'")
+    await juliet.ask(None, "<query xmlns='urn:xmpp:mam:2'/>", "<fin", type="set")
+    juliet.send("<iq type='set' id='news'><query xmlns='urn:xmpp:mam:2' node='news'/></iq>")
+    await gate.expect("<forwarded", "node='news'")
+
+
 @long
 async def biboumi_leads_to_irc():
     server, (irc, address) = await Meerkat(GATE).start(), lab.new_host("irc")
