@@ -43,6 +43,8 @@ pub struct RoomConfig {
     pub history: u32,
     /// The roles whose presence others get.
     pub broadcast: Vec<Role>,
+    /// The roles that may read the list of members, whatever their affiliation.
+    pub member_list_readers: Vec<Role>,
 }
 
 /// The name of a field behind `muc#roomconfig_`, its label, and its place.
@@ -71,6 +73,13 @@ const SWITCHES: [Field<bool>; 9] = [
     }),
 ];
 
+const ROLES: [Field<Vec<Role>>; 2] = [
+    ("presencebroadcast", "Roles whose presence is shown", |config| &mut config.broadcast),
+    ("getmemberlist", "Roles that may read the list of members, with their addresses", |config| {
+        &mut config.member_list_readers
+    }),
+];
+
 impl RoomConfig {
     pub fn new(settings: &Muc) -> RoomConfig {
         RoomConfig {
@@ -95,9 +104,11 @@ impl RoomConfig {
         let most = self.max_occupants.map_or("none".to_owned(), |most| most.to_string());
         let mut sizes = vec!["10", "20", "30", "50", "100", "500", "1000", "none"];
         sizes.extend((!sizes.contains(&&*most)).then_some(&*most));
-        let broadcast = field("list-multi", &var("presencebroadcast"), "Roles whose presence is shown")
-            .children(self.broadcast.iter().map(|role| value(role.as_str())))
-            .children(Role::PRESENT.map(|role| option(role.as_str())));
+        let roles = ROLES.map(|(name, label, place)| {
+            field("list-multi", &var(name), label)
+                .children(place(&mut self).iter().map(|role| value(role.as_str())))
+                .children(Role::PRESENT.map(|role| option(role.as_str())))
+        });
         let whois = if self.non_anonymous { "anyone" } else { "moderators" };
         forms::form("form", FORM_TYPE)
             .children(TEXTS.map(|((name, label, place), _)| text_field(&var(name), label, place(&mut self))))
@@ -118,7 +129,7 @@ impl RoomConfig {
                 &PRIVATE_MESSAGES.map(|(word, _)| word),
             ))
             .child(list("maxusers", "Occupants at most", &most, &sizes))
-            .child(broadcast)
+            .children(roles)
             .child(text_field(HISTORY, "Messages shown to whoever joins", self.history))
     }
 
@@ -157,10 +168,13 @@ impl RoomConfig {
             |text: &str| if matches!(text, "none" | "0") { Some(None) } else { text.parse().ok().map(Some) };
         new.max_occupants = form.read(&var("maxusers"), most)?.unwrap_or(self.max_occupants);
         new.history = form.parse(HISTORY)?.unwrap_or(self.history).min(MAX_HISTORY);
-        if let Some(roles) = form.values(&var("presencebroadcast")) {
-            let roles: Option<Vec<_>> = roles.iter().map(|role| Role::parse(role)).collect();
-            let roles = roles.ok_or_else(|| forms::unreadable(&var("presencebroadcast")))?;
-            new.broadcast = Role::PRESENT.into_iter().filter(|role| roles.contains(role)).collect();
+        for (name, _, place) in ROLES {
+            let Some(words) = form.values(&var(name)) else { continue };
+            // Some clients submit an empty list as one empty value.
+            let words = words.iter().filter(|word| !word.is_empty());
+            let roles: Option<Vec<_>> = words.map(|word| Role::parse(word)).collect();
+            let roles = roles.ok_or_else(|| forms::unreadable(&var(name)))?;
+            *place(&mut new) = Role::PRESENT.into_iter().filter(|role| roles.contains(role)).collect();
         }
         Ok(new)
     }

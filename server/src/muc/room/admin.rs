@@ -29,9 +29,13 @@ impl Room {
         let items: BTreeMap<String, Element> =
             match (asked("affiliation").and_then(Affiliation::parse), asked("role").and_then(Role::parse)) {
                 (Some(affiliation), None) if affiliation != Affiliation::None => {
+                    let config = &self.record.config;
                     actor.require(match affiliation {
                         Affiliation::Outcast => Affiliation::Admin,
-                        _ if self.record.config.non_anonymous => Affiliation::Member,
+                        Affiliation::Member if config.member_list_readers.contains(&actor.role) => {
+                            Affiliation::None
+                        }
+                        _ if config.non_anonymous => Affiliation::Member,
                         Affiliation::Member => Affiliation::Admin,
                         _ => Affiliation::Owner,
                     })?;
