@@ -47,7 +47,8 @@ impl Components {
             return;
         };
         watch_connection(&stream, SENDING_TIMEOUT);
-        let (mut xml, id) = (XmlStream::new(Socket::Plain(stream), ns::COMPONENT), random_id());
+        let mut xml = XmlStream::new(Socket::Plain(stream), ns::COMPONENT);
+        let id = random_id();
         let shaken = timeout(NEGOTIATION, self.shake_hands(&mut xml, &id, address.ip())).await;
         let claimed = match shaken.unwrap_or_else(|_| Err(StreamEnd::unauthenticated())) {
             Ok(component) => self.claim(&component).await.map(|route| (component, route)),
@@ -88,7 +89,8 @@ impl Components {
         let known = known.ok_or_else(|| {
             StreamEnd::fault(StreamCondition::HostUnknown, format!("there is no component '{name}'"))
         })?;
-        let (handshake, account) = (xml.negotiate().await?, known.name.jid().bare());
+        let handshake = xml.negotiate().await?;
+        let account = known.name.jid().bare();
         if let Err(bound) = self.admission.may_log_in(address, &account).await {
             self.router.metrics.refused(bound);
             return Err(StreamEnd::fault(StreamCondition::PolicyViolation, "too many wrong secrets"));
@@ -106,8 +108,8 @@ impl Components {
     }
 
     async fn claim(&self, component: &Component) -> Result<Arc<Route>, StreamEnd> {
-        let (router, not_now) =
-            (&self.router, |why: &'static str| StreamEnd::fault(StreamCondition::ResourceConstraint, why));
+        let router = &self.router;
+        let not_now = |why: &'static str| StreamEnd::fault(StreamCondition::ResourceConstraint, why);
         if router.cluster.version() < WIRE_VERSION {
             return Err(not_now("this server is being upgraded"));
         }
@@ -135,8 +137,8 @@ impl Components {
         xml.allow_stanzas(&config);
         let host =
             config.hosts_of(component).iter().chain(&config.general.hosts).next().unwrap_or(&component.name);
-        let (pair, (detached, ended)) =
-            (Pair { ours: host.jid(), theirs: component.name.jid() }, oneshot::channel());
+        let pair = Pair { ours: host.jid(), theirs: component.name.jid() };
+        let (detached, ended) = oneshot::channel();
         let mut exchange =
             Exchange::new(router.clone(), xml, StreamKind::Component, Some(route.address.clone()));
         exchange.attach(Attachment { route: route.clone(), pair, one_by_one: 0, detached });
@@ -162,8 +164,8 @@ impl Components {
     }
 
     async fn read(&self, component: &Component, exchange: &mut Exchange) -> Result<Infallible, StreamEnd> {
-        let (name, unknown) =
-            (component.name.jid(), || StreamError::new(StreamCondition::UnsupportedStanzaType));
+        let name = component.name.jid();
+        let unknown = || StreamError::new(StreamCondition::UnsupportedStanzaType);
         let forged =
             || StreamEnd::fault(StreamCondition::InvalidFrom, format!("'from' is no address of {name}"));
         loop {

@@ -72,7 +72,8 @@ impl Devices {
         mechanism: Mechanism,
         proof: &TokenProof,
     ) -> Result<(Proof, Vec<u8>), AuthError> {
-        let (router, mark) = (self.router().map_err(|_| AuthError::Unavailable)?, self.mark(account, agent));
+        let router = self.router().map_err(|_| AuthError::Unavailable)?;
+        let mark = self.mark(account, agent);
         let proves = |nonce: &str| proof.verify(&self.token(account, &mark, mechanism.name(), nonce));
         if self.config.load().has_guests(account.domain()) {
             let answer = proves("").filter(|_| !router.cluster.find(account).is_empty());
@@ -108,7 +109,9 @@ impl Devices {
         let (router, config) = (self.router()?, self.config.load_full());
         let Some(agent) = &inline.agent else { return Ok(None) };
         let account = router.accounts.find(jid).get().await?.ok_or_else(|| StoreError::no_account(jid))?;
-        let (mark, now, devices) = (self.mark(jid, agent), router.now(), collection(&router, account.number));
+        let mark = self.mark(jid, agent);
+        let now = router.now();
+        let devices = collection(&router, account.number);
         let element = |mechanism: &str, nonce: &str, expires| {
             Element::new("token", ns::FAST)
                 .attr("expiry", date::format_utc(expires))
@@ -205,8 +208,8 @@ impl Devices {
         newcomer: Option<&str>,
         now: Millis,
     ) -> Result<(), StoreError> {
-        let (settings, mut all) =
-            (self.config.load().modules.devices.clone(), devices.read_all::<Device>().await?);
+        let settings = self.config.load().modules.devices.clone();
+        let mut all = devices.read_all::<Device>().await?;
         all.sort_by_key(|(mark, device)| {
             (Some(mark.as_str()) == newcomer, device.current.is_some(), device.last_seen)
         });

@@ -56,8 +56,9 @@ pub async fn read(store: &dyn Store) -> Result<StoredDomains, StoreError> {
 
 /// Stores a domain, or with `None` forgets it.
 pub async fn write(router: &Router, name: &str, domain: Option<&StoredDomain>) -> Result<(), StoreError> {
-    let (owner, collection, key) =
-        (router.reserved_account(&account()).await?, COLLECTION.to_owned(), name.to_owned());
+    let owner = router.reserved_account(&account()).await?;
+    let collection = COLLECTION.to_owned();
+    let key = name.to_owned();
     let write = match domain.map(|domain| serde_json::json!(domain).to_string()) {
         Some(value) => Write::SetItem { owner, collection, key, value: value.into(), limit_bytes: MAX_BYTES },
         None => Write::RemoveItem { owner, collection, key },
@@ -77,7 +78,8 @@ impl SealedPair {
         let chain = sections
             .filter_map(|section| Some(format!("{}\n", &section[section.rfind("-----BEGIN CERTIFICATE")?..])))
             .collect();
-        let (nonce, mut sealed) = (rand::random::<[u8; NONCE_LEN]>(), key.as_bytes().to_vec());
+        let nonce = rand::random::<[u8; NONCE_LEN]>();
+        let mut sealed = key.as_bytes().to_vec();
         cipher(secret)?.seal_in_place_append_tag(Nonce::from(&nonce), Aad::empty(), &mut sealed).ok()?;
         Some(SealedPair { chain, sealed_key: STANDARD.encode([&nonce[..], &sealed].concat()) })
     }

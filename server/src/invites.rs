@@ -71,10 +71,12 @@ impl Invites {
     /// It is given its end here.
     pub async fn create(&self, mut invite: Invite) -> Result<Link, StanzaError> {
         let failed = |error: StoreError| stanza_error(&error);
-        let (router, config) = (self.router().map_err(failed)?, self.config.load_full());
+        let router = self.router().map_err(failed)?;
+        let config = self.config.load_full();
         self.check(&mut invite, &config).await?;
         invite.expires = router.now() + Millis::from(config.modules.invites.days) * DAY;
-        let (token, owner) = (random_id(), router.reserved_account(&account()).await.map_err(failed)?);
+        let token = random_id();
+        let owner = router.reserved_account(&account()).await.map_err(failed)?;
         Collection { store: &*self.store, owner, name: COLLECTION }
             .update(&id_of(&token), |stored| *stored = Some(invite.clone()))
             .await
@@ -88,8 +90,9 @@ impl Invites {
 
     /// Prepares its username too.
     async fn check(&self, invite: &mut Invite, config: &Config) -> Result<(), StanzaError> {
-        let (settings, domain, failed) =
-            (&config.modules.invites, &invite.domain, |error: StoreError| stanza_error(&error));
+        let settings = &config.modules.invites;
+        let domain = &invite.domain;
+        let failed = |error: StoreError| stanza_error(&error);
         let open = self.list().await.map_err(failed)?;
         let is_counted =
             invite.inviter.as_ref().is_some_and(|inviter| !config.general.admins.contains(inviter));
@@ -186,11 +189,9 @@ impl Invites {
 
     /// Approves a subscription request that has a token (XEP-0379), ahead of it (RFC 6121 section 3.4) and with one in return.
     pub async fn approve(&self, request: &Stanza, router: &Arc<Router>) -> Option<()> {
-        let (preauth, from, inviter) = (
-            request.payload.get("preauth", ns::PREAUTH)?,
-            request.from.as_ref()?,
-            request.to.as_ref()?.bare(),
-        );
+        let preauth = request.payload.get("preauth", ns::PREAUTH)?;
+        let from = request.from.as_ref()?;
+        let inviter = request.to.as_ref()?.bare();
         let token = preauth.attribute("token")?;
         self.find(token)
             .await
@@ -243,7 +244,8 @@ impl Invite {
 
     /// XEP-0445 section 2.
     pub fn uri(&self, token: &str) -> String {
-        let (domain, may_register) = (escape(&self.domain), if self.registers { ";ibr=y" } else { "" });
+        let domain = escape(&self.domain);
+        let may_register = if self.registers { ";ibr=y" } else { "" };
         match (&self.username, self.inviter.as_ref().and_then(BareJid::local).filter(|_| self.subscribes)) {
             (Some(name), _) => format!("xmpp:{}@{domain}?register;preauth={token}", escape(name)),
             (None, Some(inviter)) => {

@@ -84,8 +84,8 @@ impl Proxy {
             return;
         };
         let Ok(Ok(name)) = timeout(HANDSHAKE, shake_hands(&mut stream)).await else { return };
-        let (hash, until) =
-            (String::from_utf8_lossy(&name[..40]).to_ascii_lowercase(), Instant::now() + ACTIVATION);
+        let hash = String::from_utf8_lossy(&name[..40]).to_ascii_lowercase();
+        let until = Instant::now() + ACTIVATION;
         {
             // It is told under the lock, so that no activation comes before it is here.
             let mut waiting = self.waiting.lock();
@@ -105,8 +105,9 @@ impl Proxy {
     }
 
     pub fn activate(self: &Arc<Self>, hash: &str, requester: BareJid) -> Activation {
-        let (settings, mut waiting, mut active) =
-            (self.config.load().modules.proxy.clone(), self.waiting.lock(), self.active.lock());
+        let settings = self.config.load().modules.proxy.clone();
+        let mut waiting = self.waiting.lock();
+        let mut active = self.active.lock();
         let Some(sides) = waiting.get_mut(hash) else { return Activation::Unknown };
         if active.iter().filter(|other| **other == requester).count() >= settings.streams_per_account as usize
         {
@@ -142,7 +143,9 @@ impl Side {
 
 /// Gives the name and the port.
 async fn shake_hands(stream: &mut TcpStream) -> io::Result<[u8; 42]> {
-    let ([version, count], mut request, mut name) = (stream.read_u16().await?.to_be_bytes(), [0; 5], [0; 42]);
+    let [version, count] = stream.read_u16().await?.to_be_bytes();
+    let mut request = [0; 5];
+    let mut name = [0; 42];
     let mut methods = vec![0; if version == 5 { count.into() } else { 0 }];
     stream.read_exact(&mut methods).await?;
     if !methods.contains(&0) {
@@ -159,8 +162,9 @@ async fn shake_hands(stream: &mut TcpStream) -> io::Result<[u8; 42]> {
 }
 
 async fn join(mut one: Side, mut other: Side, rate: Option<u64>) {
-    let ((from_one, to_one), (from_other, to_other), moved) =
-        (one.stream.split(), other.stream.split(), Notify::new());
+    let (from_one, to_one) = one.stream.split();
+    let (from_other, to_other) = other.stream.split();
+    let moved = Notify::new();
     let both = async {
         tokio::try_join!(pass(from_one, to_other, rate, &moved), pass(from_other, to_one, rate, &moved))
     };
@@ -176,7 +180,8 @@ async fn pass(
     rate: Option<u64>,
     moved: &Notify,
 ) -> io::Result<()> {
-    let (mut bucket, mut buffer) = (Bucket::new(rate.map(|rate| (rate, rate))), vec![0; BUFFER_BYTES]);
+    let mut bucket = Bucket::new(rate.map(|rate| (rate, rate)));
+    let mut buffer = vec![0; BUFFER_BYTES];
     while let read @ 1.. = from.read(&mut buffer).await? {
         to.write_all(&buffer[..read]).await?;
         moved.notify_one();

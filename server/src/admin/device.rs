@@ -30,7 +30,8 @@ pub enum DeviceCommand {
 impl DeviceCommand {
     pub(super) async fn run(self, admin: &Admin, output: &mut Output) -> Answer {
         let (DeviceCommand::List(User { user }) | DeviceCommand::Revoke { user, .. }) = &self;
-        let (account, devices) = (account(admin, user).await?, &admin.node.c2s.devices);
+        let account = account(admin, user).await?;
+        let devices = &admin.node.c2s.devices;
         if let DeviceCommand::Revoke { id, .. } = &self {
             let revoked = devices.revoke(&account.jid, account.number, id).await?;
             let device = revoked

@@ -86,7 +86,8 @@ impl Named {
 impl DomainCommand {
     pub(super) async fn run(self, admin: &Admin, output: &mut Output) -> Answer {
         let node = &*admin.node;
-        let (mut stored, configured) = (domains::read(&*node.router.store).await?, node.configured());
+        let mut stored = domains::read(&*node.router.store).await?;
+        let configured = node.configured();
         stored.retain(|name, _| configured.general.hosts.iter().all(|host| host.as_str() != name));
         let (named, state, outcome) = match self {
             DomainCommand::List {} => {

@@ -171,7 +171,8 @@ impl MucCommand {
                     .await
             }
             MucCommand::SetUserAffiliation { room, user, affiliation } => {
-                let (user, affiliation) = (refusals::address(&user)?.bare(), affiliation.as_str());
+                let user = refusals::address(&user)?.bare();
+                let affiliation = affiliation.as_str();
                 let item = item.attr("jid", user.as_str()).attr("affiliation", affiliation);
                 room.find(admin)?.set(item, &format!("{user} has the affiliation {affiliation}")).await
             }
@@ -244,8 +245,8 @@ impl Reason {
 
 impl Target<'_> {
     async fn ask(&self, from: Option<String>, stanza: Stanza) -> Result<Option<Element>, Refusal> {
-        let (node, from) =
-            (&self.admin.node, from.map_or(Ok(self.jid.jid()), |from| refusals::address(&from))?);
+        let node = &self.admin.node;
+        let from = from.map_or(Ok(self.jid.jid()), |from| refusals::address(&from))?;
         node.rooms.command(&self.jid, from, stanza, &node.router).await.map_err(refusals::of_stanza_error)
     }
 
@@ -270,7 +271,8 @@ impl Target<'_> {
     }
 
     async fn create(&self, owner: &str, nick: Option<String>) -> Answer {
-        let (node, owner) = (&self.admin.node, refusals::address(owner)?.bare());
+        let node = &self.admin.node;
+        let owner = refusals::address(owner)?.bare();
         if !self.jid.domain().starts_with(MUC_LABEL) {
             return Err(Refusal::new(Code::BadAddress, "rooms of MUC Light are made by clients"));
         }
@@ -324,8 +326,8 @@ impl Target<'_> {
     }
 
     async fn configure(&self, settings: &[String]) -> Answer {
-        let (fields, mut form) =
-            (self.config().await?, Element::new("x", ns::DATA_FORMS).attr("type", "submit"));
+        let fields = self.config().await?;
+        let mut form = Element::new("x", ns::DATA_FORMS).attr("type", "submit");
         for setting in settings {
             let found = setting.split_once('=').and_then(|(name, text)| {
                 Some((&fields.iter().find(|field| field.0.eq_ignore_ascii_case(name))?.1, text))
@@ -347,7 +349,9 @@ impl Target<'_> {
 }
 
 async fn list_rooms(admin: &Admin, only: Option<String>, output: &mut Output) -> Answer {
-    let (router, config, names) = (&admin.node.router, admin.node.config(), admin.node.membership.names());
+    let router = &admin.node.router;
+    let config = admin.node.config();
+    let names = admin.node.membership.names();
     let domains: Vec<String> = match only.as_deref().map(domain_name).transpose()? {
         Some(domain) => check_service(admin, &domain).map(|()| vec![domain])?,
         None => config.general.hosts.iter().flat_map(|host| config.room_domains(host)).collect(),
@@ -357,8 +361,8 @@ async fn list_rooms(admin: &Admin, only: Option<String>, output: &mut Output) ->
         while let Some((_, jid, record)) = records.next().await? {
             let node =
                 names.iter().find(|(id, _)| *id == router.cluster.owner_node(&jid)).map(|(_, name)| name);
-            let (config, title) =
-                (&record.config, record.fields.get("roomname").unwrap_or(&record.config.name));
+            let config = &record.config;
+            let title = record.fields.get("roomname").unwrap_or(&record.config.name);
             if record.destroyed.is_none() {
                 output.item(json!({ "jid": jid, "title": title, "private": !config.public, "persistent": config.persistent, "node": node })).await?;
             }

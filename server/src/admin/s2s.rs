@@ -70,7 +70,8 @@ async fn reports(admin: &Admin, only: Option<Jid>) -> Vec<StreamReport> {
 }
 
 async fn status(admin: &Admin, domain: Jid) -> Result<Vec<StreamReport>, Refusal> {
-    let (reports, router) = (reports(admin, Some(domain.clone())).await, &admin.node.router);
+    let reports = reports(admin, Some(domain.clone())).await;
+    let router = &admin.node.router;
     if !reports.is_empty() {
         return Ok(reports);
     }

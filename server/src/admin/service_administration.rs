@@ -56,7 +56,8 @@ pub fn form(node: &str) -> Option<Element> {
 }
 
 pub async fn execute(node: &str, form: Submitted<'_>, domain: &str, admin: &Arc<Admin>) -> Completed {
-    let (router, of_domain) = (&admin.node.router, vec![format!("--domain={domain}")]);
+    let router = &admin.node.router;
+    let of_domain = vec![format!("--domain={domain}")];
     let online = || -> BTreeSet<Jid> {
         let here = router.sessions.all().into_iter().map(|session| session.jid.to_bare());
         let elsewhere = router.sessions_elsewhere().into_iter().map(|entry| entry.jid.to_bare());
@@ -108,12 +109,13 @@ async fn change_accounts(name: &str, form: Submitted<'_>, admin: &Arc<Admin>) ->
     if form.text("password-verify").is_some_and(|again| again != password) {
         return Err(StanzaError::bad_request().with_text("the two passwords differ"));
     }
-    let (var, mut notes) =
-        (if form.values(ACCOUNTS.1).is_some() { ACCOUNTS.1 } else { ACCOUNT.1 }, Vec::new());
+    let var = if form.values(ACCOUNTS.1).is_some() { ACCOUNTS.1 } else { ACCOUNT.1 };
+    let mut notes = Vec::new();
     for jid in form.require(var, |lines| {
         lines.lines().map(|jid| Jid::parse(jid.trim()).ok()).collect::<Option<Vec<_>>>()
     })? {
-        let (user, password) = (format!("--user={jid}"), format!("--password={password}"));
+        let user = format!("--user={jid}");
+        let password = format!("--password={password}");
         let (node, arguments) = match name {
             "add-user" => (
                 "account#registerUser",

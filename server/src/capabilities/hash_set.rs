@@ -16,7 +16,9 @@ pub fn algorithm(name: &str) -> Option<&'static Algorithm> {
 /// Of a `<query/>` of disco#info (section 4.1). `lang` is what its identities inherit. `None`: it has parts that no hash covers.
 pub fn hash(algorithm: &'static Algorithm, query: &Element, lang: &str) -> Option<String> {
     let unit = |text: Option<&str>| format!("{}\x1f", text.unwrap_or_default());
-    let (mut features, mut identities, mut forms) = (Vec::new(), Vec::new(), Vec::new());
+    let mut features = Vec::new();
+    let mut identities = Vec::new();
+    let mut forms = Vec::new();
     for part in query.elements() {
         match (part.name(), part.ns()) {
             ("feature", ns::DISCO_INFO) => features.push(unit(part.attribute("var"))),

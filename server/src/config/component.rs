@@ -135,7 +135,8 @@ impl Config {
         if let Some(hosts) = &component.hosts {
             return hosts;
         }
-        let (hosts, parent) = (&self.general.hosts, component.name.split_once('.').map(|(_, parent)| parent));
+        let hosts = &self.general.hosts;
+        let parent = component.name.split_once('.').map(|(_, parent)| parent);
         let host = hosts.iter().find(|host| Some(host.as_str()) == parent);
         host.map_or(&[], std::slice::from_ref)
     }

@@ -75,7 +75,8 @@ async fn settings(
     headers: HeaderMap,
 ) -> Response {
     let config = site.config.load();
-    let (on, domain) = (&config.modules, super::domain_of(caller.host(&headers), &config));
+    let on = &config.modules;
+    let domain = super::domain_of(caller.host(&headers), &config);
     let settings = json!({
         "domain": domain,
         "websocket": on.websocket.enabled.then_some(websocket::PATH),

@@ -47,7 +47,8 @@ impl ClientAccess {
         let known = devices
             .iter()
             .map(|(mark, device)| client(mark, device, !sessions_of(router, &account.jid, mark).is_empty()));
-        let (sessions, mut nameless) = (router.cluster.find(&account.jid), Device::default());
+        let sessions = router.cluster.find(&account.jid);
+        let mut nameless = Device::default();
         (nameless.last_seen, nameless.password) = (router.now(), Some(Grant::default()));
         let resources = sessions.iter().filter_map(|entry| entry.jid.resource());
         let others =

@@ -187,7 +187,8 @@ fn forward(request: Stanza, host: Jid, manager: Jid, router: &Arc<Router>) -> Op
     let payload = forwarded::wrap("delegation", ns::DELEGATION, &request);
     let outer = Stanza { payload, ..Stanza::iq(Type::Set, expected.id()).with_from(host).with_to(manager) };
     router.send_remote(&Arc::new(Delivery::new(outer, router.now()))).ok()?;
-    let (router, request) = (router.clone(), Stanza { payload: xmpp_core::Payload::empty(), ..request });
+    let router = router.clone();
+    let request = Stanza { payload: xmpp_core::Payload::empty(), ..request };
     tokio::spawn(async move {
         let outer = expected.in_time().await.filter(|outer| !outer.is_error());
         let answer = outer.and_then(|outer| forwarded::unwrap("delegation", ns::DELEGATION, &outer));

@@ -41,7 +41,9 @@ impl ExternalServices {
     fn list(&self, iq: &Iq<'_>, router: &Router) -> IqResult {
         iq.is_get()?;
         iq.account().ok_or_else(|| StanzaError::forbidden().with_text("only for accounts of this server"))?;
-        let (config, name, namespace) = (self.live.load(), iq.query.name(), iq.query.ns());
+        let config = self.live.load();
+        let name = iq.query.name();
+        let namespace = iq.query.ns();
         let wanted = match (name, iq.query.find("service", namespace)) {
             ("services", _) => &iq.query,
             ("credentials", Some(service)) => service,

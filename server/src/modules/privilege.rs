@@ -47,7 +47,9 @@ impl OnReceived for Privilege {
         else {
             return Answer::Now(Verdict::Pass);
         };
-        let (config, nothing, stanza) = (self.live.load(), Privileges::default(), &routed.stanza);
+        let config = self.live.load();
+        let nothing = Privileges::default();
+        let stanza = &routed.stanza;
         // The rights are those of the component itself: a gateway's other addresses stand for strangers.
         let component =
             config.components_of(to.domain()).find(|component| component.name.as_str() == from.bare_str());
@@ -103,7 +105,9 @@ fn send_iq(routed: &RoutedStanza, granted: &Privileges, router: &Arc<Router>) ->
     }
     let to = inner.to.clone().unwrap_or_else(|| account.clone());
     let expected = router.expect_answer(&to).ok_or_else(|| wait().with_text("too many requests wait"))?;
-    let (router, outer, instance) = (router.clone(), outer.clone(), routed.instance().cloned());
+    let router = router.clone();
+    let outer = outer.clone();
+    let instance = routed.instance().cloned();
     tokio::spawn(async move {
         let id = inner.id.clone();
         router.send(inner.with_from(account).with_to(to).with_id(expected.id())).await;
@@ -159,7 +163,9 @@ impl OnRemote for Privilege {
         sessions.retain(|session| {
             config.hosts_of(component).iter().any(|host| host.as_str() == session.jid.domain())
         });
-        let (router, name, access) = (router.clone(), name.clone(), component.privileges.presence);
+        let router = router.clone();
+        let name = name.clone();
+        let access = component.privileges.presence;
         tokio::spawn(async move {
             for slice in sessions.chunks(SLICE) {
                 tokio::time::sleep(PAUSE).await;

@@ -64,7 +64,9 @@ async fn list(
     item: impl Fn(&BareJid, Listing) -> Option<Element>,
     router: &Router,
 ) -> Result<Vec<Element>, StanzaError> {
-    let (mut found, mut last, mut looked_at) = (Vec::new(), page.after.clone().unwrap_or_default(), 0);
+    let mut found = Vec::new();
+    let mut last = page.after.clone().unwrap_or_default();
+    let mut looked_at = 0;
     let needs_all = page.before.is_some() || page.max == 0;
     let has_ended = loop {
         let chunk = router.store.rooms(domain, LISTING, &last, CHUNK).await.map_err(store_away)?;

@@ -87,8 +87,8 @@ impl Rooms {
         }
         // Many of these may be under way, and share a commit. The server's own stanzas come from tasks that must not wait.
         if routed.stanza.type_ == Type::Groupchat || matches!(routed.sender, Sender::Server) {
-            let (action, lane) =
-                (Action::Stanza(routed.stanza.clone()), cluster::rendezvous(room.as_str(), 0) as u32 | 1);
+            let action = Action::Stanza(routed.stanza.clone());
+            let lane = cluster::rendezvous(room.as_str(), 0) as u32 | 1;
             let waiter = Waiter::Stanza(Undecided::begin(routed, lane).await);
             self.submit(&room, Request::new(seat, action, router), waiter, router);
             return Handled::AfterCommit;
@@ -98,8 +98,10 @@ impl Rooms {
     }
 
     async fn presence(&self, routed: RoutedStanza, room: BareJid, seat: Seat, router: &Arc<Router>) {
-        let (stanza, most) = (&routed.stanza, self.config.load().modules.muc.rooms_per_session);
-        let (is_join, action) = (stanza.payload.has("x", ns::MUC), Action::Stanza(stanza.clone()));
+        let stanza = &routed.stanza;
+        let most = self.config.load().modules.muc.rooms_per_session;
+        let is_join = stanza.payload.has("x", ns::MUC);
+        let action = Action::Stanza(stanza.clone());
         let outcome = if stanza.type_ == Type::None && stanza.bytes() > PRESENCE_BYTES {
             Err(StanzaError::policy_violation()
                 .with_text(format!("presence in a room has at most {PRESENCE_BYTES} bytes")))
@@ -153,8 +155,8 @@ impl Rooms {
             Ok(Reply::Relay { from, to }) => self.relay(routed, from, to, router).await,
             Ok(Reply::Archive { room: number, sees_real_jids }) => {
                 let view = RoomView { reader: asker.bare(), sees_real_jids, strip: log::strip };
-                let (source, config) =
-                    (Source { number, jid: room, room: Some(view) }, self.config.load_full());
+                let source = Source { number, jid: room, room: Some(view) };
+                let config = self.config.load_full();
                 match archive::answer(&source, &query, is_set, &asker, &config.modules.mam, router).await {
                     Ok((results, fin)) => send_page(routed, results, fin, router).await,
                     Err(error) => router.reply(&routed, Err(error)).await,

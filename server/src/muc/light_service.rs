@@ -92,7 +92,8 @@ async fn own_rooms(
     let mut rooms: Vec<_> = rooms.map(|(number, room, _)| (room.to_string(), (number, room))).collect();
     rooms.sort();
     let has_set = page.is_asked_for || rooms.len() > page.max;
-    let ((rooms, set), mut query) = (page.cut(rooms), Element::new("query", ns::DISCO_ITEMS));
+    let (rooms, set) = page.cut(rooms);
+    let mut query = Element::new("query", ns::DISCO_ITEMS);
     for (number, room) in rooms {
         let Some(record) = router.store.item(number, ROOM, "").await? else { continue };
         let record: Record = decode(&record)?;
@@ -106,8 +107,8 @@ async fn own_rooms(
 
 async fn block(owner: AccountNumber, query: &Element, router: &Router) -> Outcome {
     let write = |item: &Element| {
-        let (collection, key) =
-            (BLOCKED.to_owned(), format!("{} {}", item.name(), BareJid::parse(item.content().trim()).ok()?));
+        let collection = BLOCKED.to_owned();
+        let key = format!("{} {}", item.name(), BareJid::parse(item.content().trim()).ok()?);
         match (item.name(), item.attribute("action")?) {
             ("room" | "user", "deny") => Some(Write::SetItem {
                 owner,

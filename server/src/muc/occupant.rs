@@ -138,7 +138,8 @@ impl Occupant {
     /// The same on every node for the same presence.
     pub fn presence_hash(&self) -> u64 {
         *self.cache.hash.get_or_init(|| {
-            let ((seat, presence), hats) = (self.newest(), self.hats.as_ref().map(|hats| hats.to_xml()));
+            let (seat, presence) = self.newest();
+            let hats = self.hats.as_ref().map(|hats| hats.to_xml());
             let payload = String::from_utf8_lossy(presence.payload.bytes());
             let text = format!("{} {payload} {}", seat.jid, hats.unwrap_or_default());
             cluster::rendezvous(&text, (self.affiliation as u64) << 8 | self.role as u64)

@@ -19,9 +19,12 @@ pub struct Listening {
 
 impl Node {
     pub(super) fn open_ports(self: &Arc<Self>, config: &Config) -> Result<Listening, StartError> {
-        let (listen, default, mut listening) = (&config.listen, Listen::default(), Listening::default());
+        let listen = &config.listen;
+        let default = Listen::default();
+        let mut listening = Listening::default();
         let bind = |(kind, index): (&str, usize), (ip, port), backlog, connections, proxies: &[_]| {
-            let (address, key) = (SocketAddr::new(ip, port), format!("listen.{kind}[{index}].port"));
+            let address = SocketAddr::new(ip, port);
+            let key = format!("listen.{kind}[{index}].port");
             Listener::bind(address, backlog, connections, proxies).map_err(|error| StartError::Listen {
                 address,
                 key,
@@ -50,7 +53,9 @@ impl Node {
                 at.max_connections,
                 &at.proxy_protocol_from,
             )?;
-            let (http, at, closing) = (self.http.clone(), Arc::new(at.clone()), self.closing.subscribe());
+            let http = self.http.clone();
+            let at = Arc::new(at.clone());
+            let closing = self.closing.subscribe();
             listening.http.push((listener.address, at.tls));
             tokio::spawn(listener.run(closing.clone(), move |arrival| {
                 http.clone().serve(arrival, at.clone(), closing.clone())
@@ -85,8 +90,8 @@ impl Node {
             );
         }
         if config.modules.proxy.enabled {
-            let (address, proxy) =
-                (SocketAddr::new(config.modules.proxy.ip, config.modules.proxy.port), self.proxy.clone());
+            let address = SocketAddr::new(config.modules.proxy.ip, config.modules.proxy.port);
+            let proxy = self.proxy.clone();
             let listener =
                 Listener::bind(address, 128, crate::socks5::CONNECTIONS, &[]).map_err(|error| {
                     StartError::Listen { address, key: "modules.proxy.port".to_owned(), error }

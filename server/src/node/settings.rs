@@ -50,7 +50,8 @@ impl Node {
     /// Reads the domains of the store, and takes up what has changed.
     pub async fn read_domains(self: &Arc<Self>) -> Result<(), StoreError> {
         let _turn = self.reading_domains.lock().await;
-        let (stored, configured) = (stored::read(&*self.router.store).await?, self.configured());
+        let stored = stored::read(&*self.router.store).await?;
+        let configured = self.configured();
         if stored == self.sources.lock().stored {
             return Ok(());
         }
@@ -85,8 +86,9 @@ impl Node {
 
     fn apply(&self, sources: &Sources) -> Vec<CertificateError> {
         let mut config = Config::clone(&sources.configured);
-        let (mut with_files, mut identities, mut disabled) =
-            (config.general.hosts.clone(), Vec::new(), Vec::new());
+        let mut with_files = config.general.hosts.clone();
+        let mut identities = Vec::new();
+        let mut disabled = Vec::new();
         for (name, domain) in &sources.stored {
             let host =
                 name.parse::<Domain>().ok().filter(|host| !sources.configured.general.hosts.contains(host));

@@ -42,7 +42,8 @@ impl Ldap {
     /// Is there exactly one such user, and has it this password?
     async fn check(&self, user: &str, domain: &str, password: Option<&str>) -> Result<bool, LdapError> {
         let LdapDirectory { url, base, attribute, bind_dn, .. } = &self.settings;
-        let (url, base) = (url.as_ref().map_or("", |url| url.as_str()), base.as_deref().unwrap_or_default());
+        let url = url.as_ref().map_or("", |url| url.as_str());
+        let base = base.as_deref().unwrap_or_default();
         let settings =
             LdapConnSettings::new().set_config(self.tls.clone()).set_starttls(self.settings.starttls);
         let (connection, mut ldap) = LdapConnAsync::with_settings(settings, url).await?;

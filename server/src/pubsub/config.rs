@@ -154,9 +154,12 @@ impl NodeConfig {
     /// them to contacts.
     pub fn default_for(name: &str, is_personal: bool) -> NodeConfig {
         use Field::*;
-        let (open, private, never) = ((AccessModel, "open"), (AccessModel, "whitelist"), (SendLast, NEVER));
-        let (all, retractions, publishers) =
-            ((MaxItems, MAX), (NotifyRetract, "1"), (ItemReply, "publisher"));
+        let open = (AccessModel, "open");
+        let private = (AccessModel, "whitelist");
+        let never = (SendLast, NEVER);
+        let all = (MaxItems, MAX);
+        let retractions = (NotifyRetract, "1");
+        let publishers = (ItemReply, "publisher");
         let values: &[(Field, &str)] = match name {
             _ if name.starts_with("urn:xmpp:microblog:0:comments/") => {
                 &[open, (PublishModel, "open"), all, never, retractions, publishers]

@@ -240,7 +240,8 @@ impl Gate<'_> {
     }
 
     pub fn rights(&self, jid: &Jid, sees_presence: bool, is_subscribed: bool) -> Rights {
-        let (bare, is_blocked) = (jid.bare(), self.owner.is_some_and(|owner| owner.blocks(jid)));
+        let bare = jid.bare();
+        let is_blocked = self.owner.is_some_and(|owner| owner.blocks(jid));
         let affiliation = if is_blocked { Affiliation::Outcast } else { self.node.affiliation_of(&bare) };
         Rights {
             affiliation,

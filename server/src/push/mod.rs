@@ -56,7 +56,8 @@ impl Push {
     /// Called on each node that has sessions of either side, and where the message came in. A device's own node answers for it.
     /// For one without a session that of the account's first does, which sees the message being read.
     pub fn handle_delivered(self: &Arc<Self>, delivered: &Delivered<'_>, router: &Arc<Router>) {
-        let (stanza, sessions) = (delivered.stanza, delivered.recipient.sessions);
+        let stanza = delivered.stanza;
+        let sessions = delivered.recipient.sessions;
         if let Some(((_, reader), peer)) = delivered.sender.session.zip(stanza.to.as_ref())
             && stanza.payload.has("displayed", ns::CHAT_MARKERS)
         {

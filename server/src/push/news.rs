@@ -56,12 +56,10 @@ impl News {
     }
 
     pub fn join(self, newer: News) -> News {
-        let (messages, id, time, grace) = (
-            self.messages + newer.messages,
-            self.id.max(newer.id),
-            self.time.min(newer.time),
-            self.grace.min(newer.grace),
-        );
+        let messages = self.messages + newer.messages;
+        let id = self.id.max(newer.id);
+        let time = self.time.min(newer.time);
+        let grace = self.grace.min(newer.grace);
         News { messages, id, time, grace, ..if newer.priority >= self.priority { newer } else { self } }
     }
 }

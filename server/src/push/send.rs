@@ -76,8 +76,8 @@ impl Push {
                 None => publish(registration, &summary, jid, router).await,
             };
         router.metrics.push.wake_ups.of(result).add(1);
-        let (service, newest) =
-            (&registration.service, news.iter().map(|news| news.id).max().unwrap_or_default());
+        let service = &registration.service;
+        let newest = news.iter().map(|news| news.id).max().unwrap_or_default();
         match result {
             WakeUp::Sent => {
                 let rise = |record: &mut PushRecord| {
@@ -110,10 +110,9 @@ impl Push {
         all: &[News],
         router: &Router,
     ) -> Result<Option<Summary>, StoreError> {
-        let (settings, mut heard) = (
-            Collection { store: &*router.store, owner: account.number, name: CONVERSATION_SETTINGS },
-            Vec::new(),
-        );
+        let settings =
+            Collection { store: &*router.store, owner: account.number, name: CONVERSATION_SETTINGS };
+        let mut heard = Vec::new();
         for news in all {
             let muted_until = settings
                 .read::<Value>(news.from.bare_str())

@@ -107,7 +107,8 @@ impl Router {
                 Verdict::Done | Verdict::Drop => return Err(unavailable()),
             }
         }
-        let (stanza, owner) = (routed.stanza.clone(), routed.recipients().copied());
+        let stanza = routed.stanza.clone();
+        let owner = routed.recipients().copied();
         let Some((owner, draft)) = owner.zip(Pending::new(routed, to.clone()).draft()) else {
             return Ok((stanza, None));
         };

@@ -137,7 +137,8 @@ impl S2s {
         let negotiation = async {
             let is_direct = target.tls == S2sTls::Direct;
             let mut outgoing = Outgoing::new(pair.clone(), purpose.clone(), is_direct);
-            let (mut step, mut secured) = (if is_direct { Step::StartTls } else { Step::Restart }, None);
+            let mut step = if is_direct { Step::StartTls } else { Step::Restart };
+            let mut secured = None;
             loop {
                 step = match step {
                     Step::Read => outgoing.handle_frame(xml.negotiate().await?, &mut xml.out)?,
@@ -180,7 +181,8 @@ impl S2s {
                 self.domains.history(&pair.theirs, |history| history.dialback_until > Some(Instant::now()))
             }
         };
-        let (ours, theirs) = ((!is_unwelcome).then_some(pair.ours.as_str()), pair.theirs.as_str());
+        let ours = (!is_unwelcome).then_some(pair.ours.as_str());
+        let theirs = pair.theirs.as_str();
         let shaken = self.tls.connect_server(stream, ours, theirs, target.tls == S2sTls::Direct).await;
         let (stream, connection) = shaken.map_err(|error| Failure::Handshake(error.to_string()))?;
         let certificate = self.trust.examine(connection.peer_certificates());

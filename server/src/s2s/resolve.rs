@@ -74,7 +74,8 @@ impl S2s {
         within: Duration,
     ) -> Result<(TcpStream, SocketAddr), Failure> {
         let mut addresses = self.addresses(target).await?.into_iter().take(TRIED);
-        let (mut attempts, mut failure) = (JoinSet::new(), Failure::PrivateAddress);
+        let mut attempts = JoinSet::new();
+        let mut failure = Failure::PrivateAddress;
         loop {
             if let Some(address) = addresses.next() {
                 attempts.spawn(async move { (address, timeout(within, TcpStream::connect(address)).await) });
@@ -91,7 +92,8 @@ impl S2s {
 
     /// Those that may be called: a stranger's DNS is not to lead this server into its own network.
     async fn addresses(&self, target: &Target) -> Result<Vec<SocketAddr>, Failure> {
-        let (config, is_configured) = (self.config(), target.source == Source::Configured);
+        let config = self.config();
+        let is_configured = target.source == Source::Configured;
         let found = match target.host.parse() {
             Ok(address) => vec![address],
             // The system knows short names, as those of containers.

@@ -97,7 +97,8 @@ impl RouteTask {
 
     /// False: another node has the route.
     async fn claim(&mut self) -> bool {
-        let (cluster, route) = (self.router.cluster.clone(), self.route.clone());
+        let cluster = self.router.cluster.clone();
+        let route = self.route.clone();
         let claim = async {
             loop {
                 if cluster.hears_leader()
@@ -168,7 +169,8 @@ impl RouteTask {
     /// Awaits something, and meanwhile gives up what has waited for too long. `None`: the route is to end.
     async fn meanwhile<T>(&self, outage: &mut Outage, work: impl Future<Output = T>) -> Option<T> {
         let mut work = std::pin::pin!(work);
-        let (mut ticks, mut grace) = (tokio::time::interval_at(Instant::now() + SECOND, SECOND), None);
+        let mut ticks = tokio::time::interval_at(Instant::now() + SECOND, SECOND);
+        let mut grace = None;
         loop {
             let state = RouteState::Down {
                 since: outage.since,
@@ -289,7 +291,9 @@ impl RouteTask {
     /// Feeds a stream until it ends. `None`: it did not take the route.
     async fn send_on(&mut self, stream: &Arc<StreamHandle>) -> Option<Box<Detached>> {
         let (detached, mut ended) = oneshot::channel();
-        let (route, pair, one_by_one) = (self.route.clone(), self.pair.clone(), self.poison.one_by_one);
+        let route = self.route.clone();
+        let pair = self.pair.clone();
+        let one_by_one = self.poison.one_by_one;
         self.route.signal(Signal::Retry);
         stream.send(Command::Attach(Attachment { route, pair, one_by_one, detached }));
         self.s2s.set_state(&self.pair, Some(RouteState::Open(stream.clone())));
@@ -297,7 +301,8 @@ impl RouteTask {
         let event =
             if self.route.take_signal(Signal::Resync) { RouteEvent::Reopened } else { RouteEvent::Opened };
         self.router.announce_route(&self.route, event);
-        let (mut is_flowing, mut next_resync) = (false, Instant::now() + SHORT_PAUSE);
+        let mut is_flowing = false;
+        let mut next_resync = Instant::now() + SHORT_PAUSE;
         loop {
             Box::pin(self.tend(stream, &mut is_flowing)).await;
             tokio::select! {

@@ -82,8 +82,8 @@ impl Stream {
         if features.stream_management {
             stream.exchange.enable();
         }
-        let (handle, begun) =
-            (stream.handle.clone(), stream.add(Authenticated { pair, proof: established.proof, ground }));
+        let handle = stream.handle.clone();
+        let begun = stream.add(Authenticated { pair, proof: established.proof, ground });
         tokio::spawn(stream.run(begun));
         handle
     }
@@ -97,7 +97,9 @@ impl Stream {
     ) -> Box<Stream> {
         let kind = if is_incoming { StreamKind::Incoming } else { StreamKind::Outgoing };
         let exchange = Exchange::new(s2s.router.clone(), xml, kind, None);
-        let ((ended, state), control, since) = (Default::default(), exchange.control.clone(), Instant::now());
+        let (ended, state) = Default::default();
+        let control = exchange.control.clone();
+        let since = Instant::now();
         Box::new(Stream {
             s2s: s2s.clone(),
             exchange,
@@ -228,7 +230,9 @@ impl Stream {
     }
 
     fn add(&mut self, known: Authenticated) -> Result<(), StreamEnd> {
-        let (router, config, pair) = (&self.s2s.router, self.s2s.config(), &known.pair);
+        let router = &self.s2s.router;
+        let config = self.s2s.config();
+        let pair = &known.pair;
         let Some(shared) = self.s2s.domains.add(&pair.theirs, &self.handle, &config.s2s) else {
             router.metrics.refused(Bound::Streams);
             return Err(StreamEnd::fault(
@@ -285,8 +289,8 @@ impl Stream {
         }
         self.handle.state.lock().confirm = self.exchange.sender.confirm.as_str();
         self.claiming.retain(|(_, until)| *until > now);
-        let (idle_at, expires_at) =
-            (self.exchange.last_stanza + self.idle, self.certificate_lasts().map(|left| now + left));
+        let idle_at = self.exchange.last_stanza + self.idle;
+        let expires_at = self.certificate_lasts().map(|left| now + left);
         if !self.handle.control.is_closing() {
             self.check_pairs()?;
             if expires_at == Some(now) {

@@ -49,7 +49,9 @@ impl Collection<'_> {
             if value == expected {
                 return Ok(result);
             }
-            let (owner, collection, key) = (self.owner, self.name.into(), key.into());
+            let owner = self.owner;
+            let collection = self.name.into();
+            let key = key.into();
             match self
                 .store
                 .write(Write::SwapItem {

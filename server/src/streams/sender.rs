@@ -144,7 +144,8 @@ impl Sender {
         router: &Arc<Router>,
         out: &mut Vec<u8>,
     ) {
-        let (Attachment { route, pair, one_by_one, .. }, start) = (&self.attached[self.turn], out.len());
+        let Attachment { route, pair, one_by_one, .. } = &self.attached[self.turn];
+        let start = out.len();
         match &delivery.stanza.from {
             Some(from) if delivery.saved.is_some() && delivery.time + DELAYED < time => {
                 let mut delayed = delivery.stanza.clone();
@@ -156,8 +157,9 @@ impl Sender {
         if out.len() - start > self.max_bytes {
             out.truncate(start);
             let text = format!("{} takes stanzas of at most {} bytes", pair.theirs, self.max_bytes);
-            let (router, route, error) =
-                (router.clone(), route.clone(), StanzaError::policy_violation().with_text(text));
+            let router = router.clone();
+            let route = route.clone();
+            let error = StanzaError::policy_violation().with_text(text);
             tokio::spawn(async move { router.give_up(&route, &delivery, &error).await });
             return;
         }

@@ -133,7 +133,8 @@ impl Incoming {
                 at += 1;
                 continue;
             };
-            let (length, opcode) = ((*left).min((buffer.len() - at) as u64) as usize, self.header[0] & 15);
+            let length = (*left).min((buffer.len() - at) as u64) as usize;
+            let opcode = self.header[0] & 15;
             unmask(&mut buffer[at..at + length], mask);
             if opcode >= CLOSE {
                 self.control.extend_from_slice(&buffer[at..at + length]);
@@ -186,7 +187,8 @@ impl Incoming {
 }
 
 fn unmask(bytes: &mut [u8], mask: &mut [u8; 4]) {
-    let ((words, rest), key) = (bytes.as_chunks_mut(), u32::from_ne_bytes(*mask));
+    let (words, rest) = bytes.as_chunks_mut();
+    let key = u32::from_ne_bytes(*mask);
     words.iter_mut().for_each(|word| *word = (u32::from_ne_bytes(*word) ^ key).to_ne_bytes());
     rest.iter_mut().zip(*mask).for_each(|(byte, key)| *byte ^= key);
     mask.rotate_left(rest.len());

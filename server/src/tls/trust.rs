@@ -59,9 +59,10 @@ impl Trust {
         let (der, intermediates) = chain.and_then(<[_]>::split_first).ok_or(Distrust::Missing)?;
         let (_, parsed) =
             x509_parser::parse_x509_certificate(der).map_err(|error| Distrust::Invalid(error.to_string()))?;
-        let (from, expires) =
-            (parsed.validity().not_before.timestamp(), parsed.validity().not_after.timestamp());
-        let (now, issuer) = (UnixTime::now(), printable(&parsed.issuer().to_string()));
+        let from = parsed.validity().not_before.timestamp();
+        let expires = parsed.validity().not_after.timestamp();
+        let now = UnixTime::now();
+        let issuer = printable(&parsed.issuer().to_string());
         let chain = self.verify_chain(der, intermediates, now).map_err(|error| match error {
             _ if expires < now.as_secs() as i64 => Distrust::Expired(expires),
             _ if from > now.as_secs() as i64 => Distrust::NotYetValid(from),

@@ -64,8 +64,12 @@ fn random_change(at: NodeRef, time: u64, chance: &mut StdRng) -> NodeChange {
 
 /// Without the numbers of nodes, of which a store may skip some.
 async fn history(fixture: Fixture) -> Vec<String> {
-    let (juliet, romeo, account) = ([bare(JULIET)], bare(ROMEO), fixture.create(JULIET).await);
-    let (store, mut chance, mut lines) = (fixture.store.pubsub(), StdRng::seed_from_u64(1), Vec::new());
+    let juliet = [bare(JULIET)];
+    let romeo = bare(ROMEO);
+    let account = fixture.create(JULIET).await;
+    let store = fixture.store.pubsub();
+    let mut chance = StdRng::seed_from_u64(1);
+    let mut lines = Vec::new();
     for time in 5..120 {
         let (mut changes, first) = (Vec::new(), chance.random_range(0..4));
         for name in (first..first + chance.random_range(1..3)).map(|number| format!("node{}", number % 4)) {
@@ -122,7 +126,8 @@ async fn history(fixture: Fixture) -> Vec<String> {
 }
 
 async fn random_changes_end_as_in_memory(fixture: Fixture) {
-    let (expected, found) = (history(Fixture::memory()).await, history(fixture).await);
+    let expected = history(Fixture::memory()).await;
+    let found = history(fixture).await;
     expected.iter().zip(&found).for_each(|(expected, found)| assert_eq!(found, expected));
     for refusal in ["Conflict", "3 nodes", "1000 bytes"] {
         assert!(found.iter().any(|line| line.contains(refusal)), "{refusal}");
@@ -156,10 +161,8 @@ async fn rosters_and_block_lists_hide_accounts(fixture: Fixture) {
         ["shows", "only.sees", "blocks", "nobody"].map(|name| bare(&format!("{name}@example.com")));
     for (jid, subscription) in accounts.iter().zip([Subscription::From, Subscription::To, Subscription::Both])
     {
-        let (owner, blocked) = (
-            fixture.create(jid.as_str()).await,
-            if subscription == Subscription::Both { ROMEO } else { JULIET },
-        );
+        let owner = fixture.create(jid.as_str()).await;
+        let blocked = if subscription == Subscription::Both { ROMEO } else { JULIET };
         fixture
             .done(Write::PutRosterItem {
                 owner,

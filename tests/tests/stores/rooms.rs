@@ -54,7 +54,8 @@ async fn a_claim_finds_what_was_written(fixture: Fixture) {
         .await
         .expect("saves");
 
-    let (fixture, wanted) = (fixture.restarted().await, [bare("none@conference.example.com"), bare(HALL)]);
+    let fixture = fixture.restarted().await;
+    let wanted = [bare("none@conference.example.com"), bare(HALL)];
     let [mut claimed] =
         fixture.store.claim_rooms(&wanted).await.expect("claims").try_into().expect("one of them exists");
     claimed.items.sort();
@@ -100,11 +101,13 @@ async fn a_tombstone_has_the_place_of_its_message(fixture: Fixture) {
             fixture.store.save_for_room(fence, vec![message(fence, "villain"); 500]).await.expect("saves"),
         );
     }
-    let (ids, tombstone) = (vec![ids[0], ids[1], ids[2_499]], Bytes::from("<message/>"));
+    let ids = vec![ids[0], ids[1], ids[2_499]];
+    let tombstone = Bytes::from("<message/>");
     for id in [ids[0], ids[2]] {
         fixture.done(Write::Room(RoomWrite::Retract { fence, id, tombstone: tombstone.clone() })).await;
     }
-    let (fixture, filter) = (fixture.searchable(true).await, Filter { ids: Some(ids), ..Filter::default() });
+    let fixture = fixture.searchable(true).await;
+    let filter = Filter { ids: Some(ids), ..Filter::default() };
     let saved = fixture.store.archived(fence.room, &filter, End::Oldest, 9).await.expect("reads");
     assert_eq!(saved.iter().map(|saved| saved.stanza == tombstone).collect::<Vec<_>>(), [true, false, true]);
     let filter = Filter { text: Some("villain".into()), ..Filter::default() };
@@ -115,7 +118,8 @@ async fn a_tombstone_has_the_place_of_its_message(fixture: Fixture) {
 #[tokio::test]
 async fn a_passed_fence_refuses_the_writes_of_its_room_alone() {
     for fixture in [Fixture::memory(), Fixture::postgres().await] {
-        let (old, store) = (create(&fixture, HALL, item(LISTING, "")).await, &fixture.store);
+        let old = create(&fixture, HALL, item(LISTING, "")).await;
+        let store = &fixture.store;
         let new = store.claim_rooms(&[bare(HALL)]).await.expect("claims")[0].fence;
         let save = |fence| store.save_for_room(fence, vec![message(fence, "words")]);
         let other = create(&fixture, "b@rooms.example", item(LISTING, "")).await;

@@ -61,8 +61,8 @@ fn to_send() -> Purpose {
 
 #[test]
 fn the_key_is_that_of_the_example_of_xep_0185() {
-    let (secret, pair) =
-        (Secret::new(b"s3cr3tf0rd14lb4ck"), Pair::new("example.org", "xmpp.example.com").unwrap());
+    let secret = Secret::new(b"s3cr3tf0rd14lb4ck");
+    let pair = Pair::new("example.org", "xmpp.example.com").unwrap();
     let key = "37c69b1cf07a3f67c04a5ef5902fa5114f2c76fe4a2686482ba5b89323075643";
     assert_eq!(secret.verify(&pair, "D60000229F", key), Verdict::Valid);
     assert_eq!(secret.verify(&pair, "D60000229E", key), Verdict::Invalid);

@@ -128,7 +128,8 @@ impl Proved {
                 .child(identifier)
                 .children(results),
         );
-        let (host, expect) = (self.login.host.clone(), ExpectBind::new(self.login, self.auth.lang));
+        let host = self.login.host.clone();
+        let expect = ExpectBind::new(self.login, self.auth.lang);
         let is_on: &[&str] = match session {
             InlineSession::Resumed(_) => return expect.resumed(core),
             // A client that is offered it again enables it twice, which ends the stream.

@@ -68,7 +68,8 @@ impl C2s {
 
     /// Another node has taken a request for a session of this one.
     pub fn handle_relayed_request(&self, from: NodeId, number: u64, body: &str, is_encrypted: bool) {
-        let (router, read) = (self.router.clone(), self.read_bosh(body.as_bytes(), is_encrypted));
+        let router = self.router.clone();
+        let read = self.read_bosh(body.as_bytes(), is_encrypted);
         let answer = read.map(|(request, answer)| {
             self.bosh.pass(request);
             answer
@@ -110,7 +111,8 @@ impl C2s {
     }
 
     fn begin_bosh(self: &Arc<Self>, request: Request, peer: WebPeer, longest: Duration) {
-        let (config, mut all) = (self.settings.load().config.clone(), self.bosh.by_sid.lock());
+        let config = self.settings.load().config.clone();
+        let mut all = self.bosh.by_sid.lock();
         let has_room = all.len() < config.modules.bosh.sessions as usize;
         if !has_room {
             self.refuse(peer.address, Bound::Sessions);
@@ -131,8 +133,8 @@ impl C2s {
             Ok(permit) => permit,
             Err(condition) => return drop(request.reply.send(terminate(condition))),
         };
-        let (sid, (sender, requests)) =
-            (format!("{}-{}", self.router.node().0, random_id()), mpsc::channel(QUEUED));
+        let sid = format!("{}-{}", self.router.node().0, random_id());
+        let (sender, requests) = mpsc::channel(QUEUED);
         all.insert(sid.clone(), sender);
         drop(all);
         let (session, socket) = BoshSession::new(
@@ -158,15 +160,13 @@ impl C2s {
     }
 
     async fn relay(&self, node: NodeId, body: String, is_encrypted: bool) -> String {
-        let (router, (waiting, mut answer)) = (&self.router, oneshot::channel());
-        let (relay, is_up) = (Relay(&self.bosh, router.cluster.next_session().number), || {
-            router.cluster.nodes().contains(&node)
-        });
+        let router = &self.router;
+        let (waiting, mut answer) = oneshot::channel();
+        let relay = Relay(&self.bosh, router.cluster.next_session().number);
+        let is_up = || router.cluster.nodes().contains(&node);
         self.bosh.relayed.lock().insert(relay.1, waiting);
-        let (own, request) = (
-            router.clone(),
-            NodeCommand::BoshRequest { from: router.node().0, number: relay.1, body, is_encrypted },
-        );
+        let own = router.clone();
+        let request = NodeCommand::BoshRequest { from: router.node().0, number: relay.1, body, is_encrypted };
         // In a task of its own, which clears up behind the command also if the client goes.
         if is_up()
             && matches!(

@@ -87,8 +87,8 @@ impl BoshSession {
             .attribute("ver")
             .and_then(|ver| ver.split_once('.'))
             .and_then(|(major, minor)| major.parse().ok().zip(minor.parse().ok()));
-        let ((major, minor), inactivity) =
-            (theirs.unwrap_or(VERSION).min(VERSION), settings.inactivity_seconds);
+        let (major, minor) = theirs.unwrap_or(VERSION).min(VERSION);
+        let inactivity = settings.inactivity_seconds;
         let mut greeting = format!(
             " xmlns:xmpp='{XBOSH}' sid='{sid}' wait='{wait}' hold='{hold}' requests='{REQUESTS}' ver='{major}.{minor}' \
              inactivity='{inactivity}' polling='1' xmpp:version='1.0' xmpp:restartlogic='true'"
@@ -99,7 +99,8 @@ impl BoshSession {
             .attr_opt("from", body.attribute("from"))
             .attr_opt("xml:lang", body.lang())
             .attr("version", "1.0");
-        let ((from_client, to_server), to_client) = (memory_socket::pair(peer), Arc::<Unpolled>::default());
+        let (from_client, to_server) = memory_socket::pair(peer);
+        let to_client = Arc::<Unpolled>::default();
         let socket =
             Socket::Bosh(Box::new(BoshSocket { from_client, to_client: to_client.clone(), is_encrypted }));
         let session = BoshSession {
@@ -198,8 +199,9 @@ impl BoshSession {
     }
 
     fn answer_with_content(&mut self) {
-        let (is_closed, written, mut content) =
-            (self.to_client.is_closed(), self.to_client.take(), Vec::new());
+        let is_closed = self.to_client.is_closed();
+        let written = self.to_client.take();
+        let mut content = Vec::new();
         let mut end = is_closed.then_some(" type='terminate'");
         for piece in pieces(&written) {
             match piece {
@@ -224,7 +226,8 @@ impl BoshSession {
 
     fn answer(&mut self, attributes: &str, content: &[u8]) {
         let Some(held) = self.held.take() else { return };
-        let (greeting, content) = (std::mem::take(&mut self.greeting), String::from_utf8_lossy(content));
+        let greeting = std::mem::take(&mut self.greeting);
+        let content = String::from_utf8_lossy(content);
         let answer = format!("<body xmlns='{HTTPBIND}'{greeting}{attributes}>{content}</body>");
         self.answers.truncate(REQUESTS - 1);
         self.answers.push_front((self.rid, answer.clone()));

@@ -77,10 +77,12 @@ impl Negotiator {
         mark: &str,
         results: &mut Vec<Element>,
     ) -> Option<InlineSession> {
-        let (router, config) = (self.c2s.router.clone(), self.settings.config.clone());
+        let router = self.c2s.router.clone();
+        let config = self.settings.config.clone();
         let jid = self.claim_address(account, &wanted.tag, mark).await?;
         let bound = bind(router.clone(), config.clone(), jid.clone(), true, self.peer()).await.ok()?;
-        let (session, mut result) = (&bound.session, Element::new("bound", ns::BIND2));
+        let session = &bound.session;
+        let mut result = Element::new("bound", ns::BIND2);
         session.set_wants(Wants::Carbons, wanted.carbons && config.modules.carbons.enabled);
         if wanted.inactive && self.settings.reader.csi {
             session.control.signal(session, |said| said.active = Some(false));
@@ -110,9 +112,10 @@ impl Negotiator {
 
     /// A device has one session, whatever its tag. The tabs of a page are one device, and each keeps its own.
     async fn claim_address(&self, account: &BareJid, tag: &str, mark: &str) -> Option<Jid> {
-        let (router, stem) =
-            (&self.c2s.router, if tag.is_empty() { mark.to_owned() } else { format!("{tag}/{mark}") });
-        let (jid, former) = (account.with_resource(&stem).ok()?, sessions_of(router, account, mark));
+        let router = &self.c2s.router;
+        let stem = if tag.is_empty() { mark.to_owned() } else { format!("{tag}/{mark}") };
+        let jid = account.with_resource(&stem).ok()?;
+        let former = sessions_of(router, account, mark);
         if !self.socket.is_of_page() {
             for entry in former.iter().filter(|entry| entry.jid != jid) {
                 router.end_session(entry.session, End::Replaced, PREDECESSOR).await;

@@ -8,8 +8,11 @@ const LDAP: (&[&str], &str) = (&["ldaps://", "ldap://"], "a URL that begins with
 
 impl Check<'_> {
     pub(super) fn clients(&mut self, config: &Config) {
-        let (auth, push, uses) = (&config.auth, &config.modules.push, |kind| config.uses_directory(kind));
-        let (has_jwks, has_apns) = (auth.jwt.jwks_url.is_some(), push.apns.key.is_some());
+        let auth = &config.auth;
+        let push = &config.modules.push;
+        let uses = |kind| config.uses_directory(kind);
+        let has_jwks = auth.jwt.jwks_url.is_some();
+        let has_apns = push.apns.key.is_some();
         for (key, is_missing, by) in [
             ("auth.http.url", uses(DirectoryKind::Http) && auth.http.url.is_none(), "the directory \"http\""),
             ("auth.ldap.url", uses(DirectoryKind::Ldap) && auth.ldap.url.is_none(), "the directory \"ldap\""),

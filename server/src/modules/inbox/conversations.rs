@@ -186,7 +186,8 @@ impl Conversations<'_> {
         let (store, own) = (&self.router.store, self.account.number);
         let mut summary: Summary =
             store.item(own, SUMMARY, "").await?.and_then(|value| decode(&value).ok()).unwrap_or_default();
-        let (before, mut is_whole) = ((summary.through, summary.peers.len()), false);
+        let before = (summary.through, summary.peers.len());
+        let mut is_whole = false;
         for _ in 0..CHUNKS {
             let page = store
                 .archived(
@@ -239,8 +240,9 @@ impl Conversations<'_> {
         since: MessageId,
         mark: Option<ReadMark>,
     ) -> Result<Activity, StoreError> {
-        let (read_to, mut messages, mut activity) =
-            (mark.map_or(since, |mark| mark.last.max(since)), Vec::<Message>::new(), Activity::default());
+        let read_to = mark.map_or(since, |mark| mark.last.max(since));
+        let mut messages = Vec::<Message>::new();
+        let mut activity = Activity::default();
         for limit in ROOM_PAGES {
             let filter =
                 Filter { before: messages.first().map(|message| message.mark.saved), ..Filter::default() };
@@ -290,7 +292,9 @@ impl Conversations<'_> {
     }
 
     async fn write(&self, collection: &str, key: &str, value: &impl Serialize) -> Result<(), StoreError> {
-        let (owner, collection, key) = (self.account.number, collection.to_owned(), key.to_owned());
+        let owner = self.account.number;
+        let collection = collection.to_owned();
+        let key = key.to_owned();
         self.router
             .store
             .write(Write::SetItem {

@@ -63,8 +63,8 @@ async fn list(iq: &Iq<'_>, conversations: &Conversations<'_>) -> IqResult {
             .map(|text| forms::parse_boolean(text).ok_or_else(|| forms::unreadable(name)))
             .transpose()
     };
-    let (is_unread_only, with_messages) =
-        (flag("unread-only")? == Some(true), flag("messages")? != Some(false));
+    let is_unread_only = flag("unread-only")? == Some(true);
+    let with_messages = flag("messages")? != Some(false);
     let mut all = conversations.read(None).await?;
     all.retain(|conversation| conversation.box_name != BIN);
     let [total, unread, all_unread] = counts(&all);
@@ -116,8 +116,9 @@ async fn send(
     entry: impl Fn(&Conversation, Element) -> Vec<Element>,
     fin: Element,
 ) -> IqResult {
-    let (session, mut results, mut bytes) =
-        (iq.session.ok_or_else(StanzaError::service_unavailable)?, Vec::new(), 0);
+    let session = iq.session.ok_or_else(StanzaError::service_unavailable)?;
+    let mut results = Vec::new();
+    let mut bytes = 0;
     for conversation in page {
         let Some(last) = conversations.last_message(conversation).await? else { continue };
         bytes += last.payload.len_bytes();

@@ -69,7 +69,8 @@ async fn list(iq: &Iq<'_>, conversations: &Conversations<'_>, boxes: &[&str]) ->
     let mut all = conversations.read(None).await?;
     all.retain(|one| times.contains(&one.time) && (!hides_read || one.unread > 0));
     all.retain(|one| wanted.map_or(one.box_name != BIN, |wanted| wanted == "all" || wanted == one.box_name));
-    let ((page, set), now) = (cut(iq, all, is_ascending)?, conversations.router.now());
+    let (page, set) = cut(iq, all, is_ascending)?;
+    let now = conversations.router.now();
     let counts = ["count", "active-conversations", "unread-messages"].into_iter().zip(counts(&page));
     let fin = Element::new("fin", INBOX)
         .child(set)

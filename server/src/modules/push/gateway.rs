@@ -92,9 +92,8 @@ impl Commands for GatewayService {
     ) -> Fut<'a, Completed> {
         Box::pin(async move {
             check_size(iq)?;
-            let (account, text) = (iq.account().ok_or_else(StanzaError::forbidden)?, |var| {
-                form.require(var, |text| Some(text.to_owned()))
-            });
+            let account = iq.account().ok_or_else(StanzaError::forbidden)?;
+            let text = |var| form.require(var, |text| Some(text.to_owned()));
             let device = if command == WEB {
                 text("endpoint")?
             } else {

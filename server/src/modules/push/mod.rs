@@ -68,7 +68,8 @@ impl OnSession for PushModule {
 impl AnswerIq for PushModule {
     fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
         Answer::later(async move {
-            let (account, node) = (iq.own(StanzaError::forbidden())?, iq.query.attribute("node"));
+            let account = iq.own(StanzaError::forbidden())?;
+            let node = iq.query.attribute("node");
             let service = iq
                 .query
                 .attribute("jid")
@@ -107,8 +108,8 @@ impl PushModule {
             registration: rand::random(),
             resource: iq.from.resource().unwrap_or_default().to_owned(),
         };
-        let (node, options) =
-            (iq.query.attribute("node").map(str::to_owned), iq.query.find("x", ns::DATA_FORMS).cloned());
+        let node = iq.query.attribute("node").map(str::to_owned);
+        let options = iq.query.find("x", ns::DATA_FORMS).cloned();
         let new = Registration { device, service, node, options, woken: Default::default() };
         let is_same = |known: &Registration| known.service == new.service && known.node == new.node;
         let stored =

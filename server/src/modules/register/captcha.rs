@@ -58,11 +58,13 @@ pub fn check(digits: Option<String>, query: &Element) -> Result<(), StanzaError>
 }
 
 fn draw(digits: &str) -> Vec<u8> {
-    let (mut pixels, phase) = (vec![255; WIDTH * HEIGHT], random_range(0.0..6.0f32));
+    let mut pixels = vec![255; WIDTH * HEIGHT];
+    let phase = random_range(0.0..6.0f32);
     let mut line = |from: (f32, f32), to: (f32, f32), pen: usize| {
         let steps = (to.0 - from.0).hypot(to.1 - from.1) * 2.0;
         for part in (0..steps as u32).map(|step| step as f32 / steps) {
-            let (x, y) = (from.0 + (to.0 - from.0) * part, from.1 + (to.1 - from.1) * part);
+            let x = from.0 + (to.0 - from.0) * part;
+            let y = from.1 + (to.1 - from.1) * part;
             let (x, y) =
                 ((x + 2.0 * (y / 7.0 + phase).sin()) as usize, (y + 4.0 * (x / 13.0 + phase).sin()) as usize);
             (0..pen * pen).for_each(|dot| {
@@ -71,10 +73,12 @@ fn draw(digits: &str) -> Vec<u8> {
         }
     };
     for (place, digit) in digits.bytes().enumerate() {
-        let (middle, size) = ((32.0 + 34.0 * place as f32, random_range(32.0..46.0)), random_range(4.5..6.0));
+        let middle = (32.0 + 34.0 * place as f32, random_range(32.0..46.0));
+        let size = random_range(4.5..6.0);
         let (sin, cos) = random_range(-0.25..0.25f32).sin_cos();
         let point = |pair: &[u8]| {
-            let (x, y) = ((f32::from(pair[0] - b'0') - 2.0) * size, (f32::from(pair[1] - b'0') - 4.0) * size);
+            let x = (f32::from(pair[0] - b'0') - 2.0) * size;
+            let y = (f32::from(pair[1] - b'0') - 4.0) * size;
             (middle.0 + x * cos - y * sin, middle.1 + x * sin + y * cos)
         };
         STROKES[usize::from(digit - b'0')]

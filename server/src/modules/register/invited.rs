@@ -43,8 +43,11 @@ impl Register {
                 StanzaError::not_acceptable().with_text(format!("the invitation is for the name {name}"))
             );
         }
-        let (invites, directory, token, own, password) =
-            (self.invites.clone(), self.directory.clone(), token.clone(), jid.clone(), password.to_owned());
+        let invites = self.invites.clone();
+        let directory = self.directory.clone();
+        let token = token.clone();
+        let own = jid.clone();
+        let password = password.to_owned();
         // In a task of its own: the stream may end in the middle.
         let made = tokio::spawn(async move {
             if !invites.change_uses(&token, -1).await.map_err(|error| stanza_error(&error))? {

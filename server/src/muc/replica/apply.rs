@@ -115,7 +115,8 @@ impl Replica {
     }
 
     fn apply_presence(&mut self, occupant: Arc<Occupant>, note: Option<&Note>, joiner: Option<Box<Joiner>>) {
-        let (was_visible, plain) = (self.view.occupants().contains_key(&occupant.address), Note::default());
+        let was_visible = self.view.occupants().contains_key(&occupant.address);
+        let plain = Note::default();
         if occupant.is_visible || was_visible {
             self.show_to_others(
                 &occupant,

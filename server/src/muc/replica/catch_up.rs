@@ -73,8 +73,12 @@ impl Replica {
         if !self.catch_up.has_backlogs || self.catch_up.next.is_some_and(|next| next > now) {
             return self.catch_up.next;
         }
-        let (page, mut changes, mut wanted) = (self.catch_up.page.take(), None, None);
-        let (mut has_moved, mut dropped, mut done) = (false, Vec::new(), Vec::new());
+        let page = self.catch_up.page.take();
+        let mut changes = None;
+        let mut wanted = None;
+        let mut has_moved = false;
+        let mut dropped = Vec::new();
+        let mut done = Vec::new();
         for follower in self
             .followers
             .values_mut()
@@ -104,10 +108,8 @@ impl Replica {
         done.iter().for_each(|address| _ = self.remove_follower(address));
         dropped.into_iter().for_each(|seat| self.drop_follower(seat));
         wanted.into_iter().for_each(|after| self.read_page(after, handle));
-        let (catch_up, mut behind) = (
-            &mut self.catch_up,
-            self.followers.values().filter(|follower| follower.backlog.is_some()).peekable(),
-        );
+        let catch_up = &mut self.catch_up;
+        let mut behind = self.followers.values().filter(|follower| follower.backlog.is_some()).peekable();
         catch_up.has_backlogs = behind.peek().is_some();
         catch_up.pause = if has_moved {
             SHORTEST_PAUSE
@@ -126,7 +128,9 @@ impl Replica {
             return;
         };
         self.catch_up.is_reading = true;
-        let (router, handle, last) = (self.router.clone(), handle.clone(), self.view.log.floor.saved);
+        let router = self.router.clone();
+        let handle = handle.clone();
+        let last = self.view.log.floor.saved;
         let most = self.rooms.config.load().modules.muc.catch_up.into();
         tokio::spawn(async move {
             let page = read(room, after, last, most, &router).await;
@@ -194,7 +198,8 @@ fn fill(
     }
     backlog.queue.extend(presence_since(gap, &own, view, changes));
     backlog.queue.extend(view.log.after(mark).map(|message| late(message)));
-    let (state, codes) = (&current.state, current.state.codes_since(&gap.position.state));
+    let state = &current.state;
+    let codes = current.state.codes_since(&gap.position.state);
     if !view.is_light {
         backlog.queue.extend((!codes.is_empty()).then(|| delivery(status_message(&view.room, codes))));
         backlog.queue.extend(

@@ -35,8 +35,8 @@ impl Replica {
         follower.open_gap(self.view.position(), false);
         let (own, is_out) = (follower.own.clone(), follower.is_out());
         let backlog = follower.backlog();
-        let (queue, after_gap) =
-            (Vec::from(std::mem::take(&mut backlog.queue)), std::mem::take(&mut backlog.after_gap));
+        let queue = Vec::from(std::mem::take(&mut backlog.queue));
+        let after_gap = std::mem::take(&mut backlog.after_gap);
         backlog.standing = if is_out { Standing::Out } else { Standing::Carried };
         let bytes = queue.iter().chain(&after_gap).map(|delivery| delivery.bytes as usize).sum::<usize>()
             + backlog.gap.as_ref().map_or(0, |gap| gap.position.occupants.len() * OCCUPANT_BYTES);

@@ -171,10 +171,9 @@ impl Room {
 
     /// An owner is left, and no two have one nick.
     pub(super) fn check_members(&self, changes: &MemberChanges) -> Result<(), StanzaError> {
-        let (mut owners, mut nicks) = (
-            self.with_affiliation(Affiliation::Owner).map(|(jid, _)| jid).collect::<HashSet<_>>(),
-            HashSet::default(),
-        );
+        let mut owners =
+            self.with_affiliation(Affiliation::Owner).map(|(jid, _)| jid).collect::<HashSet<_>>();
+        let mut nicks = HashSet::default();
         let had_owner = !owners.is_empty();
         for (jid, member) in changes {
             _ = if member.affiliation == Affiliation::Owner {
@@ -243,7 +242,8 @@ impl Room {
     }
 
     fn follow_affiliation(&mut self, mut occupant: Occupant, note: Note) {
-        let (affiliation, config) = (self.affiliation_of(&occupant.account()), &self.record.config);
+        let affiliation = self.affiliation_of(&occupant.account());
+        let config = &self.record.config;
         // A moderator who becomes a member stays one.
         let least = if affiliation >= occupant.affiliation { occupant.role } else { Role::None };
         if affiliation != occupant.affiliation {

@@ -38,10 +38,8 @@ impl Room {
             .collect();
         let avatar_hashes =
             hashes.map_err(|_| StanzaError::bad_request().with_text("BINVAL is not base64"))?;
-        let (before, record) = (
-            self.state(),
-            Record { avatar_hashes, configured: self.record.configured + 1, ..self.record.clone() },
-        );
+        let before = self.state();
+        let record = Record { avatar_hashes, configured: self.record.configured + 1, ..self.record.clone() };
         self.commit(record, &[], Some(ItemChange::new(COLLECTION, KEY, Some(xml.into())))).await?;
         self.announce_change(before.as_deref());
         Ok(())

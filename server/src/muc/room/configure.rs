@@ -42,8 +42,9 @@ impl Room {
                 return Err(StanzaError::bad_request().with_text("a form or <destroy/> is missing"));
             }
         };
-        let (before, config, members) =
-            (self.state(), self.record.config.clone().changed_by(form)?, self.listed_in(form)?);
+        let before = self.state();
+        let config = self.record.config.clone().changed_by(form)?;
+        let members = self.listed_in(form)?;
         self.check_members(&members)?;
         let configured = self.record.configured + u64::from(config != self.record.config);
         if self.is_archived() && config.history != self.record.config.history {
@@ -95,10 +96,8 @@ impl Room {
     }
 
     async fn destroy(&mut self, asked: &Element) -> Result<(), StanzaError> {
-        let (alternate, reason) = (
-            asked.attribute("jid").filter(|jid| !jid.is_empty()).map(parse_jid).transpose()?,
-            reason_in(asked)?,
-        );
+        let alternate = asked.attribute("jid").filter(|jid| !jid.is_empty()).map(parse_jid).transpose()?;
+        let reason = reason_in(asked)?;
         let password = asked
             .find("password", ns::MUC_OWNER)
             .map(|password| within("a password", password.content(), TEXT_BYTES))

@@ -34,10 +34,8 @@ const ITEMS: usize = 1_000;
 
 impl Room {
     pub(super) fn info(&self, actor: &Actor, query: &Element) -> Result<Element, StanzaError> {
-        let (config, answer) = (
-            &self.record.config,
-            Element::new("query", ns::DISCO_INFO).attr_opt("node", query.attribute("node")),
-        );
+        let config = &self.record.config;
+        let answer = Element::new("query", ns::DISCO_INFO).attr_opt("node", query.attribute("node"));
         match query.attribute("node") {
             None => {}
             Some("x-roomuser-item") => {
@@ -76,7 +74,8 @@ impl Room {
     }
 
     fn info_form(&self, actor: &Actor) -> Element {
-        let (config, hashes) = (&self.record.config, &self.record.avatar_hashes);
+        let config = &self.record.config;
+        let hashes = &self.record.avatar_hashes;
         let subject = self
             .record
             .subject

@@ -126,8 +126,9 @@ impl Room {
 
     async fn change_hats(&mut self, verb: &str, form: Submitted<'_>) -> Result<(), StanzaError> {
         let up_to = |most| move |text: &str| (text.len() <= most).then(|| text.to_owned());
-        let (before, mut record, uri) =
-            (self.state(), self.record.clone(), form.require("hats#uri", up_to(URI_BYTES))?);
+        let before = self.state();
+        let mut record = self.record.clone();
+        let uri = form.require("hats#uri", up_to(URI_BYTES))?;
         let mut wearers = Vec::new();
         match verb {
             "create" => {

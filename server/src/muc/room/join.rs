@@ -146,8 +146,8 @@ impl Room {
     }
 
     fn check_newcomer(&self, account: &BareJid, address: &Jid, x: &Element) -> Result<(), StanzaError> {
-        let (config, given) =
-            (&self.record.config, x.find("password", ns::MUC).map(Element::content).unwrap_or_default());
+        let config = &self.record.config;
+        let given = x.find("password", ns::MUC).map(Element::content).unwrap_or_default();
         if !config.password.is_empty()
             && verify_slices_are_equal(given.as_bytes(), config.password.as_bytes()).is_err()
         {
@@ -195,8 +195,8 @@ impl Room {
     /// Sections 7.2.13 and 7.2.14. A store that is away keeps nobody out.
     async fn history_for(&mut self, limits: Option<&Element>) -> Vec<Stanza> {
         let number = |name| limits?.attribute(name)?.trim().parse::<u64>().ok();
-        let (count, mut characters) =
-            (number("maxstanzas").unwrap_or(u64::MAX), number("maxchars").unwrap_or(u64::MAX));
+        let count = number("maxstanzas").unwrap_or(u64::MAX);
+        let mut characters = number("maxchars").unwrap_or(u64::MAX);
         let since = limits.and_then(|limits| date::parse_utc(limits.attribute("since")?));
         let since = since.max(
             number("seconds").map(|seconds| self.router.now().saturating_sub(seconds.saturating_mul(1_000))),

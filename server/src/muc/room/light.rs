@@ -32,8 +32,8 @@ impl Room {
             return self.create_light(actor, query, request).await.map(|()| Reply::Done);
         }
         self.light_address(actor)?;
-        let (query, is_for_room) =
-            (query.unwrap_or_else(|| Element::new("none", "")), stanza.to.as_ref().is_some_and(Jid::is_bare));
+        let query = query.unwrap_or_else(|| Element::new("none", ""));
+        let is_for_room = stanza.to.as_ref().is_some_and(Jid::is_bare);
         match (query.ns(), stanza.type_) {
             (_, Type::Groupchat) if is_for_room => self.retract(actor, stanza, request).await?,
             (CONFIGURATION | AFFILIATIONS | INFO, Type::Get) => return Ok(self.light_info(&query)),
@@ -97,7 +97,8 @@ impl Room {
 
     /// Section 4.3.
     fn light_info(&self, query: &Element) -> Reply {
-        let (of, version) = (query.ns(), self.record.version_text(self.number()));
+        let of = query.ns();
+        let version = self.record.version_text(self.number());
         let fields = self.record.fields.iter().map(|(name, text)| Element::new(name, of).text(text));
         let users = self.members.iter().map(|(jid, member)| user(of, jid, member.affiliation));
         let answer = Element::new("query", of).child(self.light_version("version", of));
@@ -259,10 +260,8 @@ impl Room {
             _ => {}
         }
         let newcomers = changes.keys().filter(|jid| !self.members.contains_key(*jid)).cloned().collect();
-        let (previous, record) = (
-            self.light_version("prev-version", AFFILIATIONS),
-            Record { version: self.record.version + 1, ..self.record.clone() },
-        );
+        let previous = self.light_version("prev-version", AFFILIATIONS);
+        let record = Record { version: self.record.version + 1, ..self.record.clone() };
         self.commit(record, &self.as_members(&changes), None).await?;
         self.announce_members(&changes, newcomers, Some(previous), request).await;
         Ok(())

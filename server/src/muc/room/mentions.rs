@@ -59,7 +59,8 @@ impl Room {
         };
         let mentions = Element::new("mentions", MENTIONS)
             .child(forwarded::with_delay(&message.stanza.clone().with_to(self.jid.jid()), message.time));
-        let (notice, router) = (self.own_message(Type::None).with_child(&mentions), self.router.clone());
+        let notice = self.own_message(Type::None).with_child(&mentions);
+        let router = self.router.clone();
         tokio::spawn(async move {
             for account in absent {
                 Box::pin(router.send(notice.clone().with_to(account.jid()))).await;

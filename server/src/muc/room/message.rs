@@ -44,7 +44,8 @@ pub fn is_subject(stanza: &Stanza) -> bool {
 
 impl Room {
     pub(super) async fn say_all(&mut self, batch: Vec<(Origin, Box<Request>)>) {
-        let (mut accepted, mut archived) = (Vec::with_capacity(batch.len()), Archived::default());
+        let mut accepted = Vec::with_capacity(batch.len());
+        let mut archived = Archived::default();
         for (_, request) in &batch {
             accepted.push(match self.was_said(request, &mut archived).await {
                 Ok(false) => self.accept(&self.actor(request), request).map(Some),

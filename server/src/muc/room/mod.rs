@@ -225,7 +225,8 @@ impl Room {
     }
 
     fn actor(&self, request: &Request) -> Actor {
-        let (jid, is_operator) = (request.from.jid.clone(), matches!(request.action, Action::Command(_)));
+        let jid = request.from.jid.clone();
+        let is_operator = matches!(request.action, Action::Command(_));
         let occupant = self
             .occupant_of(&jid)
             .filter(|occupant| occupant.seats().any(|seat| *seat == request.from))

@@ -30,7 +30,8 @@ impl Room {
             return Ok(());
         }
         let missing = || StanzaError::item_not_found().with_text("the room has no message with that id");
-        let (original, text) = (self.find_message(query).await?.ok_or_else(missing)?, reason_in(asked)?);
+        let original = self.find_message(query).await?.ok_or_else(missing)?;
+        let text = reason_in(asked)?;
         let by = actor.occupant.as_ref().map(|own| own.address.as_str());
         let occupant_id =
             Element::new("occupant-id", ns::OCCUPANT_ID).attr("id", self.occupant_id(&actor.jid.bare()));

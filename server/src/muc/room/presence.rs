@@ -72,7 +72,9 @@ impl Room {
         note: Option<Note>,
         mut joiner: Option<Joiner>,
     ) {
-        let (key, occupant, note) = (nick::key_of(&occupant.address), Arc::new(occupant), note.map(Box::new));
+        let key = nick::key_of(&occupant.address);
+        let occupant = Arc::new(occupant);
+        let note = note.map(Box::new);
         for seat in occupant.seats() {
             self.seats.insert(seat.jid.clone(), key.clone());
             self.changed_guests.extend(seat.session().is_none().then(|| seat.jid.clone()));
@@ -196,7 +198,8 @@ impl Room {
     ) -> Result<(), StanzaError> {
         self.check_majority()?;
         self.check_nick(&own.account(), &address)?;
-        let (mut leaving, mut renamed) = (own.clone(), self.with_session(&address, seat, presence));
+        let mut leaving = own.clone();
+        let mut renamed = self.with_session(&address, seat, presence);
         if renamed.address == own.address {
             renamed.address = address.clone();
         } else {

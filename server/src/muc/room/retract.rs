@@ -79,7 +79,8 @@ impl Room {
         }
         message.stanza.payload.retain(|child| child.ns == ns::OCCUPANT_ID);
         message.stanza.payload.push(&retracted.attr("stamp", date::format_utc(self.router.now())));
-        let (id, tombstone) = (message.mark.id(), message.draft(self.number()).stanza);
+        let id = message.mark.id();
+        let tombstone = message.draft(self.number()).stanza;
         if message.mark.unsaved == 0 {
             self.write(|fence| RoomWrite::Retract { fence, id, tombstone }).await?;
         }

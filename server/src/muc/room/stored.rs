@@ -106,10 +106,8 @@ impl Room {
     pub(super) async fn create(&mut self, record: Record, members: MemberChanges) -> Result<(), StanzaError> {
         self.check_majority()?;
         self.check_count(&members)?;
-        let (store, alike) = (
-            self.router.store.clone(),
-            BareJid::new(self.jid.local().map(nick::key).as_deref(), self.jid.domain()),
-        );
+        let store = self.router.store.clone();
+        let alike = BareJid::new(self.jid.local().map(nick::key).as_deref(), self.jid.domain());
         if let Some(alike) = alike.ok().filter(|alike| *alike != self.jid)
             && store.account(&alike).await.map_err(store_away)?.is_some()
         {

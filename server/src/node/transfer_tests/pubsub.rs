@@ -58,10 +58,8 @@ impl Viewer {
             self.client.h += 1;
             if stanza.type_ == Type::Get {
                 let features = NODES.map(|node| format!("<feature var='{node}+notify'/>")).concat();
-                let (id, query) = (
-                    stanza.id.expect("an id"),
-                    format!("<query xmlns='{}'>{features}</query>", ns::DISCO_INFO),
-                );
+                let id = stanza.id.expect("an id");
+                let query = format!("<query xmlns='{}'>{features}</query>", ns::DISCO_INFO);
                 self.client.say(&format!("<iq type='result' id='{id}' to='localhost'>{query}</iq>")).await;
             } else if let Some(event) = stanza.payload.get("event", ns::PUBSUB_EVENT) {
                 let items = event.elements().next().expect("items");
@@ -74,7 +72,8 @@ impl Viewer {
 }
 
 async fn stored(servers: &Servers) -> BTreeMap<String, u32> {
-    let (romeo, mut last) = (BareJid::parse("romeo@localhost").expect("an address"), BTreeMap::new());
+    let romeo = BareJid::parse("romeo@localhost").expect("an address");
+    let mut last = BTreeMap::new();
     for name in NODES {
         let node = Node::find(&*servers.store, &romeo, name).await.expect("a store").expect("a node");
         let (items, _) = node.read_items(node.items(0), u64::MAX, &*servers.store).await.expect("a store");
@@ -85,11 +84,14 @@ async fn stored(servers: &Servers) -> BTreeMap<String, u32> {
 
 /// The last items are published during the fault, so that only catching up brings them.
 async fn storm(seed: u64) {
-    let (mut chance, servers, mut all) = (StdRng::seed_from_u64(seed), Servers::new(3).await, Vec::new());
+    let mut chance = StdRng::seed_from_u64(seed);
+    let servers = Servers::new(3).await;
+    let mut all = Vec::new();
     for number in 0..6 {
         all.push(Viewer::come(&servers, number).await);
     }
-    let (victim, steps) = (chance.random_range(0..3), chance.random_range(45..300));
+    let victim = chance.random_range(0..3);
+    let steps = chance.random_range(45..300);
     let id = NodeId(victim as u32 + 1);
     for step in 0..steps {
         if step == 30 && seed % 3 == 2 {
@@ -140,7 +142,8 @@ fn events_outlive_cuts_kills_and_stalls() {
 #[tokio::test(start_paused = true)]
 async fn a_client_that_reads_no_events_keeps_its_session_and_ends_with_the_newest() {
     let servers = Servers::with(2, |config| config.limits.bytes_per_second = Limit::None).await;
-    let (mut busy, mut asleep) = (Viewer::come(&servers, 0).await, Viewer::come(&servers, 1).await);
+    let mut busy = Viewer::come(&servers, 0).await;
+    let mut asleep = Viewer::come(&servers, 1).await;
     for id in 0..90 {
         busy.publish(NODES[id as usize % 3], id, &"x".repeat(50_000)).await;
         busy.read(10).await;

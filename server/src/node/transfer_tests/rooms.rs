@@ -44,7 +44,8 @@ enum Fault {
 
 impl Occupant {
     async fn join(servers: &Servers, number: usize, rooms: usize) -> Occupant {
-        let (node, nick) = (number % servers.nodes.len(), format!("nick{number}"));
+        let node = number % servers.nodes.len();
+        let nick = format!("nick{number}");
         let (client, resume_id) = servers.log_in(node, "romeo", &nick).await;
         let (screens, unanswered) = Default::default();
         let mut occupant = Occupant { client, resume_id, node, nick, screens, unanswered, refused: 0 };
@@ -85,8 +86,8 @@ impl Occupant {
     fn show(&mut self, stanza: &Stanza) {
         self.client.h += 1;
         let Some(from) = stanza.from.as_ref().filter(|from| from.domain() != "localhost") else { return };
-        let (screen, nick) =
-            (self.screens.entry(from.bare()).or_default(), from.resource().unwrap_or_default().to_owned());
+        let screen = self.screens.entry(from.bare()).or_default();
+        let nick = from.resource().unwrap_or_default().to_owned();
         self.unanswered.remove(stanza.id.as_deref().unwrap_or_default());
         match (stanza.kind, stanza.type_) {
             (_, Type::Error) => self.refused += 1,
@@ -133,7 +134,8 @@ async fn talk(all: &mut [Occupant], steps: u32, victim: usize, servers: &Servers
         for occupant in all.iter_mut() {
             occupant.read(0).await;
         }
-        let (one, room) = (&mut all[chance.random_range(0..all.len())], chance.random_range(0..ROOMS));
+        let one = &mut all[chance.random_range(0..all.len())];
+        let room = chance.random_range(0..ROOMS);
         let word = chance.random::<u64>().to_string();
         match chance.random_range(0..20) {
             0 if one.node != victim && one.unanswered.is_empty() => {
@@ -155,7 +157,8 @@ async fn storm(fault: Fault, seed: u64) {
     servers.store.delay(Duration::from_millis(chance.random_range(0..80)));
     talk(&mut all, 30, victim, &servers, &mut chance).await;
     pause(chance.random_range(0..10)).await;
-    let (id, steps) = (NodeId(victim as u32 + 1), chance.random_range(20..400));
+    let id = NodeId(victim as u32 + 1);
+    let steps = chance.random_range(20..400);
     let struck: BTreeSet<String> =
         all.iter().filter(|one| one.node == victim).map(|one| one.nick.clone()).collect();
     let dead: Vec<Occupant> = all.extract_if(.., |one| fault == Fault::Kill && one.node == victim).collect();
@@ -174,12 +177,14 @@ async fn storm(fault: Fault, seed: u64) {
         occupant.read(50).await;
     }
     for room in (0..ROOMS).map(room) {
-        let (archive, what) = (archive(&servers, &room).await, format!("{fault:?}, seed {seed}, {room}"));
+        let archive = archive(&servers, &room).await;
+        let what = format!("{fault:?}, seed {seed}, {room}");
         assert_eq!(archive.iter().collect::<BTreeSet<_>>().len(), archive.len(), "{what}: saved twice");
         assert!(dead.iter().all(|one| archive.starts_with(&one.screens[&room].messages)), "{what}");
         for one in &all {
-            let (screen, what, is_spared) =
-                (&one.screens[&room], format!("{what}, {}", one.nick), one.node != victim);
+            let screen = &one.screens[&room];
+            let what = format!("{what}, {}", one.nick);
+            let is_spared = one.node != victim;
             assert_eq!(screen.messages, archive, "{what}");
             assert!(
                 screen.present.keys().eq(all.iter().map(|other| &other.nick)),
@@ -229,8 +234,8 @@ async fn a_client_that_reads_nothing_in_200_rooms_keeps_its_session_and_misses_n
         config.limits.bytes_per_second = crate::config::Limit::None;
     })
     .await;
-    let (mut talker, mut deaf) =
-        (Occupant::join(&servers, 0, 200).await, Occupant::join(&servers, 1, 200).await);
+    let mut talker = Occupant::join(&servers, 0, 200).await;
+    let mut deaf = Occupant::join(&servers, 1, 200).await;
     for number in 0..1_000 {
         talker.say(number % 200, number.to_string(), &"a".repeat(1_000)).await;
         talker.read(10).await;

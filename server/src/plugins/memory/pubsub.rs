@@ -98,10 +98,12 @@ impl PubsubStore for Memory {
 
     fn hidden_from<'a>(&'a self, accounts: &'a [BareJid], viewer: &'a Jid) -> StoreFut<'a, Vec<BareJid>> {
         Box::pin(async move {
-            let (mut hidden, forms) = (Vec::new(), [viewer.as_str(), viewer.bare_str(), viewer.domain()]);
+            let mut hidden = Vec::new();
+            let forms = [viewer.as_str(), viewer.bare_str(), viewer.domain()];
             for jid in accounts {
                 let owner = self.account(jid).await?.map_or(AccountNumber(0), |account| account.number);
-                let (roster, blocked) = (self.roster(owner).await?, self.blocked(owner).await?);
+                let roster = self.roster(owner).await?;
+                let blocked = self.blocked(owner).await?;
                 if !roster.items.iter().any(|item| item.contact == viewer.bare() && item.subscription.from())
                     || blocked.iter().any(|entry| forms.contains(&entry.as_str()))
                 {
@@ -117,7 +119,9 @@ impl State {
     pub(super) fn write_pubsub(&mut self, write: PubsubWrite) -> Result<Written, StoreError> {
         let key = |at: &NodeRef| (at.service.clone(), at.name.clone());
         let before = write.changes.first().map(|change| self.pubsub.usage(&change.at)).unwrap_or_default();
-        let (mut after, mut nodes, mut changed) = (before, Vec::new(), Vec::new());
+        let mut after = before;
+        let mut nodes = Vec::new();
+        let mut changed = Vec::new();
         for change in &write.changes {
             let mut node = match self.pubsub.by_name.get(&key(&change.at)) {
                 Some(node) if node.at == change.at => node.clone(),

@@ -147,7 +147,9 @@ fn node(row: &mut SqlRow) -> Option<StoredNode> {
         version: row.number(),
         account: Some(AccountNumber(row.number())).filter(|account| account.0 > 0),
     };
-    let (config, pairs, mut affiliations) = (row.text(), row.text(), Vec::new());
+    let config = row.text();
+    let pairs = row.text();
+    let mut affiliations = Vec::new();
     let mut words = pairs.split(' ');
     while let Some((jid, state)) = words.next().zip(words.next()) {
         affiliations.push((BareJid::parse(jid).ok()?, state.to_owned()));

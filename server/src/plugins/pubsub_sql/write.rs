@@ -51,7 +51,8 @@ pub async fn apply<T: SqlTransaction>(sql: &mut T, write: PubsubWrite) -> Result
 }
 
 async fn plan<T: SqlTransaction>(sql: &mut T, change: &NodeChange) -> Result<Plan, T::Failure> {
-    let (at, account) = (&change.at, change.at.account.map_or(0, |account| account.0));
+    let at = &change.at;
+    let account = change.at.account.map_or(0, |account| account.0);
     if let Some(lock) = T::DIALECT.lock {
         sql.rows(lock, &[account, at.number].map(Number)).await?;
     }
@@ -72,7 +73,8 @@ async fn plan<T: SqlTransaction>(sql: &mut T, change: &NodeChange) -> Result<Pla
         sql.rows(&unchanged, &[Number(at.number), Number(at.version), list(&ids)]).await?
     };
     let row = found.first_mut().ok_or_else(|| change.stale())?;
-    let (usage, before) = (PubsubUsage { nodes: row.number(), bytes: row.number() }, counters(row));
+    let usage = PubsubUsage { nodes: row.number(), bytes: row.number() };
+    let before = counters(row);
     let mut changed = change.advance(before)?;
     let now = &mut changed.counters;
     now.items = now.items.saturating_sub(row.number()) + change.publish.len() as u64;

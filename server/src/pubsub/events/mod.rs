@@ -66,8 +66,8 @@ impl Pubsub {
         owner: Option<&AccountInfo>,
         router: &Router,
     ) -> Result<Audience, StoreError> {
-        let (gate, subscribers) =
-            (node.gate(owner, &*router.store).await?, self.cache.subscribers(node, router).await?);
+        let gate = node.gate(owner, &*router.store).await?;
+        let subscribers = self.cache.subscribers(node, router).await?;
         let subscribers =
             subscribers.iter().filter(|jid| gate.rights_of(jid, true).may_read()).cloned().collect();
         let Some(owner) = owner else { return Ok(Audience { subscribers, ..Audience::default() }) };

@@ -118,7 +118,8 @@ mod tests {
 
     #[test]
     fn the_last_word_on_an_item_is_its_newest() {
-        let (mut heard, item) = (Heard::default(), |id: &str| Subject::Item(id.into()));
+        let mut heard = Heard::default();
+        let item = |id: &str| Subject::Item(id.into());
         for (subject, stamp, is_told, why) in [
             (item("a"), (1, 4), true, "the first"),
             (item("a"), (1, 4), false, "twice"),

@@ -136,7 +136,9 @@ impl<'a> Reading<'a> {
 
     /// One read for the last items that are not remembered, and one for what their accounts say of the listener.
     async fn last_items(&mut self, accounts: &[BareJid], names: &BTreeSet<String>) -> Done {
-        let (cache, mut known, mut missing) = (&self.pubsub.cache, Vec::new(), Vec::new());
+        let cache = &self.pubsub.cache;
+        let mut known = Vec::new();
+        let mut missing = Vec::new();
         for account in accounts {
             match cache.last_items(account, self.router) {
                 Some((items, true)) => known.push(items),
@@ -216,8 +218,9 @@ impl<'a> Reading<'a> {
         if self.bytes > BYTES || !node.config.is_set(Field::DeliverNotifications) {
             return Ok(());
         }
-        let (jid, store, owner) =
-            (&self.listener.jid, &*self.router.store, self.account(&node.at.service).await?);
+        let jid = &self.listener.jid;
+        let store = &*self.router.store;
+        let owner = self.account(&node.at.service).await?;
         let own = store.pubsub().subscriptions(node.at.number, Some(&jid.bare())).await?;
         let is_available = self.listener.session().is_none_or(|session| session.is_available());
         let is_subscribed = own.iter().any(|(subscriber, state)| {

@@ -101,7 +101,8 @@ impl Listeners {
     }
 
     pub fn remove_remote(&self, jid: &Jid, account: &BareJid) {
-        let (mut all, pair) = (self.remote.write(), (account.clone(), jid.bare()));
+        let mut all = self.remote.write();
+        let pair = (account.clone(), jid.bare());
         let mut resources = all.pop(&pair).unwrap_or_default();
         resources.retain(|listener| jid.is_full() && listener.jid != *jid);
         if !resources.is_empty() {
@@ -169,7 +170,8 @@ impl Pubsub {
     }
 
     pub fn forget_session(&self, session: &Session) {
-        let (mut all, account) = (self.listeners.by_account.write(), session.jid.bare());
+        let mut all = self.listeners.by_account.write();
+        let account = session.jid.bare();
         let mut resources = all.remove(&account).unwrap_or_default();
         resources.retain(|listener| listener.session().is_some_and(|other| other.id != session.id));
         all.extend((!resources.is_empty()).then_some((account, resources)));
@@ -196,10 +198,8 @@ impl Pubsub {
         let listener = self.listeners.find(session)?;
         let state = listener.state.lock();
         let had_last_items = state.info.is_some() || state.resumed_since.is_some();
-        let (mut carried, mut times) = (
-            Carried { had_last_items, shown: state.shown.clone(), missed_since: None },
-            vec![state.resumed_since],
-        );
+        let mut carried = Carried { had_last_items, shown: state.shown.clone(), missed_since: None };
+        let mut times = vec![state.resumed_since];
         if let Some(backlog) = &state.backlog {
             times.extend([backlog.queued_since, backlog.missed_since]);
             for owed in backlog.owed.iter().chain(&backlog.paying) {

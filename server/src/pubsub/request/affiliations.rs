@@ -23,14 +23,18 @@ pub(super) const ENTRIES: usize = 1_000;
 impl Request {
     /// The sender's, with all nodes here or with one.
     pub(super) async fn own_relations(&mut self, action: &Element) -> IqResult {
-        let (sender, name, store) = (self.from.bare(), action.attribute("node"), &*self.router.store);
+        let sender = self.from.bare();
+        let name = action.attribute("node");
+        let store = &*self.router.store;
         let wants_affiliations = action.name() == "affiliations";
         let filter = match name {
             Some(name) => NodeFilter::Named(&self.service, name),
             None if wants_affiliations && sender == self.service => NodeFilter::OfService(&sender),
             None => NodeFilter::RelatedTo(&sender),
         };
-        let (mut nodes, mut entries, mut bytes) = (Nodes::of(store, filter), Vec::new(), 0);
+        let mut nodes = Nodes::of(store, filter);
+        let mut entries = Vec::new();
+        let mut bytes = 0;
         while bytes < self.answer_bytes()
             && let Some(node) = nodes.next().await.map_err(away)?
         {
@@ -63,7 +67,8 @@ impl Request {
         action: &Element,
         query: &Element,
     ) -> Result<Element, StanzaError> {
-        let (node, page) = (self.owned(action).await?, Page::within(query, ENTRIES)?);
+        let node = self.owned(action).await?;
+        let page = Page::within(query, ENTRIES)?;
         let mut all: Vec<(String, Element)> = if action.name() == "affiliations" {
             node.all_affiliations()
                 .map(|(jid, its)| (jid.to_string(), affiliation(ns::PUBSUB_OWNER, Some(jid), its)))
@@ -94,7 +99,8 @@ impl Request {
             }
         }
         wanted.retain(|jid, new| before.affiliation_of(jid) != *new);
-        let (mut node, mut change) = (before.clone(), before.change(&self.limits));
+        let mut node = before.clone();
+        let mut change = before.change(&self.limits);
         let all = Arc::make_mut(&mut node.affiliations);
         all.extend(wanted.clone());
         all.retain(|_, its| *its != Affiliation::None);

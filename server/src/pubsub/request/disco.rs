@@ -59,9 +59,11 @@ impl Request {
 
     /// Those that the sender may read or ask for, by their names. The count is known only where all were looked at.
     async fn list_nodes(&mut self, page: Page) -> Result<Element, StanzaError> {
-        let (store, service) = (self.router.store.clone(), self.service.clone());
-        let (mut nodes, mut found, mut is_whole) =
-            (Nodes::of(&*store, NodeFilter::OfService(&service)), Vec::new(), false);
+        let store = self.router.store.clone();
+        let service = self.service.clone();
+        let mut nodes = Nodes::of(&*store, NodeFilter::OfService(&service));
+        let mut found = Vec::new();
+        let mut is_whole = false;
         nodes.after = page.after.as_ref().map(|after| NodeRef::new(&service, after, None));
         let enough = if page.before.is_some() { SCANNED } else { page.index.saturating_add(ENTRIES) };
         for _ in 0..SCANNED {

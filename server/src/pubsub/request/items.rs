@@ -41,7 +41,8 @@ impl Request {
         mut filter: ItemFilter<'_>,
         query: &Element,
     ) -> Result<(Vec<PubsubItem>, Option<Element>), StanzaError> {
-        let (page, store) = (Page::within(query, PAGE_ITEMS)?, &*self.router.store);
+        let page = Page::within(query, PAGE_ITEMS)?;
+        let store = &*self.router.store;
         if let Some(after) = &page.after {
             filter.after = self.sequence_of(node, after).await?;
         } else if page.index > 0 {

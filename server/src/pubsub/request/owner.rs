@@ -32,7 +32,8 @@ impl Request {
 
     /// A node's form, or that of the defaults.
     pub(super) async fn configuration(&mut self, action: &Element) -> IqResult {
-        let (name, is_own) = (action.attribute("node"), self.from.bare() == self.service);
+        let name = action.attribute("node");
+        let is_own = self.from.bare() == self.service;
         let config = match action.name() {
             "configure" => NodeConfig::clone(&self.owned(action).await?.config),
             _ if self.owner.is_some() && !is_own => return Err(StanzaError::forbidden()),

@@ -85,8 +85,8 @@ impl Request {
         let mut items = publish.elements();
         let item = items.next();
         let mut payloads = item.into_iter().flat_map(Element::elements);
-        let (payload, id) =
-            (payloads.next(), item.and_then(|item| item.attribute("id")).filter(|id| !id.is_empty()));
+        let payload = payloads.next();
+        let id = item.and_then(|item| item.attribute("id")).filter(|id| !id.is_empty());
         match (item, node.config.is_set(Field::PersistItems)) {
             _ if items.next().is_some() => {
                 return Err(error(Condition::NotAllowed, "max-items-exceeded")

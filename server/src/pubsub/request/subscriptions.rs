@@ -115,7 +115,9 @@ impl Request {
     }
 
     pub(super) async fn set_subscriptions(&mut self, action: &Element) -> IqResult {
-        let (node, mut wanted, mut changes) = (self.owned(action).await?, BTreeMap::new(), Vec::new());
+        let node = self.owned(action).await?;
+        let mut wanted = BTreeMap::new();
+        let mut changes = Vec::new();
         for entry in entries_of(action)? {
             match entry.attribute("subscription") {
                 Some(SUBSCRIBED) => wanted.insert(jid_in(entry)?, Some(SUBSCRIBED)),
@@ -142,10 +144,8 @@ impl Request {
         node: &Node,
         changes: Vec<(Jid, Option<String>, Option<&str>)>,
     ) -> Result<(), StanzaError> {
-        let (new, most) = (
-            changes.iter().filter(|(_, before, _)| before.is_none()).count() as u64,
-            self.limits.subscribers,
-        );
+        let new = changes.iter().filter(|(_, before, _)| before.is_none()).count() as u64;
+        let most = self.limits.subscribers;
         if new > 0 && node.counters.subscribers + new > most.into() {
             self.router.metrics.refused(Bound::Subscribers);
             return Err(error(Condition::PolicyViolation, "too-many-subscriptions")

@@ -89,8 +89,8 @@ impl Request {
     /// Data and metadata are one commit. A card without a photo removes only the one that its session was shown.
     async fn publish_photo(&mut self, photo: Option<&(String, Vec<u8>)>) -> Result<(), StanzaError> {
         let current = self.readable(ns::AVATAR_METADATA, None).await?.as_ref().and_then(info_in);
-        let (current, hash) =
-            (current.as_ref().and_then(|info| info.attribute("id")), photo.map(|(_, image)| hash_of(image)));
+        let current = current.as_ref().and_then(|info| info.attribute("id"));
+        let hash = photo.map(|(_, image)| hash_of(image));
         if current == hash.as_deref()
             || hash.is_none() && self.with_shown(|shown| shown.photo.as_deref() != current)
         {

@@ -125,8 +125,8 @@ impl Request {
 
     /// A list changes only what differs from the last one of its session: another device's edit since then stays.
     async fn merge_bookmarks(&mut self, list: &Element) -> Result<(), StanzaError> {
-        let (mut node, mut known) =
-            (self.own_node(ns::BOOKMARKS).await?, self.with_shown(|shown| shown.bookmarks.clone()));
+        let mut node = self.own_node(ns::BOOKMARKS).await?;
+        let mut known = self.with_shown(|shown| shown.bookmarks.clone());
         let items = self.router.store.pubsub().find_items(node.items(self.time)).await.map_err(away)?;
         let stored: BTreeMap<BareJid, &PubsubItem> =
             items.iter().filter_map(|item| Some((BareJid::parse(&item.id).ok()?, item))).collect();
@@ -151,11 +151,9 @@ impl Request {
         if publish.is_empty() && retract.is_empty() {
             return Ok(());
         }
-        let (count, most) = (
-            (items.len() + listed.iter().filter(|room| !stored.contains_key(*room)).count() - retract.len())
-                as u64,
-            self.limits.items_per_node,
-        );
+        let count = (items.len() + listed.iter().filter(|room| !stored.contains_key(*room)).count()
+            - retract.len()) as u64;
+        let most = self.limits.items_per_node;
         let mut change = match count {
             _ if count > most.into() => {
                 return Err(StanzaError::not_acceptable()

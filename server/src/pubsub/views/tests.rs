@@ -9,10 +9,8 @@ async fn bookmarks_and_photos_of_earlier_releases_are_converted_once() {
     let server = TestServer::new().await;
     server.account("juliet@example.com").await;
     let account = server.store.account(&BareJid::parse("juliet@example.com").expect("an address")).await;
-    let (owner, mut juliet) = (
-        account.expect("a store").expect("an account").number,
-        server.bind("juliet@example.com/balcony").await,
-    );
+    let owner = account.expect("a store").expect("an account").number;
+    let mut juliet = server.bind("juliet@example.com/balcony").await;
     for ((collection, key), old, node, moved, rest) in [
         (
             bookmarks::OLD_PLACE,

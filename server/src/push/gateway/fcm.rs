@@ -83,8 +83,8 @@ impl Fcm {
     }
 
     async fn fetch_token(&self, sender: &Sender, now: u64) -> Result<String, Outcome> {
-        let (scope, ServiceAccount { client_email, token_uri, .. }) =
-            ("https://www.googleapis.com/auth/firebase.messaging", &self.account);
+        let scope = "https://www.googleapis.com/auth/firebase.messaging";
+        let ServiceAccount { client_email, token_uri, .. } = &self.account;
         let claims = json!({ "iss": client_email, "scope": scope, "aud": token_uri, "iat": now, "exp": now + TOKEN_SECONDS });
         // Signed here: without a parser of its own the library of the other tokens takes no RSA key in PKCS #8.
         let signed = [json!({ "alg": "RS256", "typ": "JWT" }), claims]

@@ -261,7 +261,9 @@ impl Receipt {
 
 impl Drop for Receipt {
     fn drop(&mut self) {
-        let (inbound, place, deferred) = (&self.inbound, &self.place, self.deferred.get_mut().take());
+        let inbound = &self.inbound;
+        let place = &self.place;
+        let deferred = self.deferred.get_mut().take();
         if let (Some((recent, print)), None, false) = (&place.recent, &deferred, *self.is_refused.get_mut()) {
             recent.record(*print, inbound.id);
         }

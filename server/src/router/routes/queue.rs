@@ -262,8 +262,10 @@ mod tests {
             let mut chance = rand::rngs::StdRng::seed_from_u64(seed);
             let most = |stanzas| Size { stanzas, bytes: usize::MAX };
             let mut queue = Queue::new(most(4), most(1000));
-            let (mut store, mut taken, mut read, mut count) =
-                (Vec::<MessageId>::new(), Vec::<u64>::new(), None, 0u64);
+            let mut store = Vec::<MessageId>::new();
+            let mut taken = Vec::<u64>::new();
+            let mut read = None;
+            let mut count = 0u64;
             for step in 0..3000 {
                 match chance.random_range(0..10u8) {
                     0..3 if step < 400 => {

@@ -34,7 +34,8 @@ fn arrive(inbound: &Arc<RemoteInbound>, server: &TestServer, xml: &str) {
 
 #[tokio::test(start_paused = true)]
 async fn a_slow_stanza_holds_up_its_own_lane_and_h_and_nothing_else() {
-    let ((server, notes), inbound) = (with_notes().await, RemoteInbound::new(Arc::default(), None));
+    let (server, notes) = with_notes().await;
+    let inbound = RemoteInbound::new(Arc::default(), None);
     let others = (1..=8).map(|sender| ("other", sender));
     for (id, sender) in [("slow", 0), ("behind", 0)].into_iter().chain(others) {
         arrive(
@@ -52,7 +53,8 @@ async fn a_slow_stanza_holds_up_its_own_lane_and_h_and_nothing_else() {
 
 #[tokio::test(start_paused = true)]
 async fn a_busy_room_does_not_end_a_session_that_reads_its_backlog() {
-    let (server, inbound) = (TestServer::new().await, RemoteInbound::new(Arc::default(), None));
+    let server = TestServer::new().await;
+    let inbound = RemoteInbound::new(Arc::default(), None);
     let mut juliet = server.login("juliet@example.com/balcony").await;
     juliet.session.begin_backlog();
     for _ in 0..2000 {
@@ -68,7 +70,8 @@ async fn a_busy_room_does_not_end_a_session_that_reads_its_backlog() {
 #[tokio::test(start_paused = true)]
 async fn the_sweep_opens_a_route_for_which_something_waits_and_removes_an_unused_account() {
     let server = TestServer::new().await;
-    let (router, mut opened) = (&server.router, server.router.routes.federate());
+    let router = &server.router;
+    let mut opened = server.router.routes.federate();
     let [unused, used] =
         ["old.example", "far.example"].map(|theirs| route_address("example.com", theirs).unwrap());
     for address in [&unused, &used] {

@@ -73,7 +73,10 @@ impl Stream {
             ));
         }
         self.verifying.push(pair.clone());
-        let (s2s, handle, pair, id) = (self.s2s.clone(), self.handle.clone(), pair.clone(), self.id.clone());
+        let s2s = self.s2s.clone();
+        let handle = self.handle.clone();
+        let pair = pair.clone();
+        let id = self.id.clone();
         tokio::spawn(async move {
             tokio::select! {
                 verified = s2s.verify(&pair, id, key) => handle.send(Command::Verified(pair.clone(), verified)),

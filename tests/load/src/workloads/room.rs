@@ -59,13 +59,17 @@ pub struct Room {
 }
 
 pub async fn run(options: &Room) -> Result<Report> {
-    let (target, count, process) = (&options.target, options.occupants, process(&options.output)?);
+    let target = &options.target;
+    let count = options.occupants;
+    let process = process(&options.output)?;
     if !(1..count).contains(&options.senders) {
         return Err(LoadError::Options("--senders is at least 1, and less than --occupants".into()));
     }
-    let (meter, dialer) = (Arc::new(Meter::new()), dialer(target, count).await?);
+    let meter = Arc::new(Meter::new());
+    let dialer = dialer(target, count).await?;
     let service = options.service.clone().unwrap_or_else(|| format!("conference.{}", target.domain));
-    let (room, late) = (format!("load{:x}@{service}", meter.run), count.saturating_sub(options.joins).max(1));
+    let room = format!("load{:x}@{service}", meter.run);
+    let late = count.saturating_sub(options.joins).max(1);
     let only = |joins: bool| Vec::from_iter(joins.then(|| room.clone()));
     let others = |number| {
         (number..options.other_rooms).step_by(count).map(|other| format!("{other}-{room}")).collect()

@@ -78,7 +78,8 @@ mod tests {
     #[test]
     fn payloads_are_the_same_however_the_bytes_arrive() {
         for piece in 1..20 {
-            let (mut deframer, mut frames) = (Deframer::default(), *b"\x81\x04<a/>\x89\0\x81\x7e\0\x04<b/>");
+            let mut deframer = Deframer::default();
+            let mut frames = *b"\x81\x04<a/>\x89\0\x81\x7e\0\x04<b/>";
             let payloads = frames.chunks_mut(piece).flat_map(|chunk| {
                 let kept = deframer.strip(chunk);
                 chunk[..kept].to_vec()
