@@ -3,9 +3,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use serde::de::DeserializeOwned;
-
 use cluster::NodeId;
+use serde::de::DeserializeOwned;
 use serde_json::json;
 
 use super::Node;

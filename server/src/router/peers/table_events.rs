@@ -2,7 +2,6 @@
 //! everything longer goes on in tasks.
 
 use cluster::{Boot, Entry, Events, LostSession, NodeId, SessionId, WillingChange};
-
 use xmpp_core::Jid;
 
 use super::{PeerReceiver, SessionLocation};
