@@ -11,6 +11,8 @@ pub mod gateway;
 mod news;
 mod recover;
 mod send;
+#[cfg(test)]
+mod tests;
 
 use std::sync::Arc;
 
@@ -25,21 +27,21 @@ use crate::devices::mark_in;
 use crate::router::Router;
 use crate::router::hooks::Delivered;
 use crate::storage::push::{PushDevice, PushRecord};
-use crate::storage::{AccountNumber, Millis, StoreError};
+use crate::storage::{AccountNumber, MessageId, Millis, StoreError};
 use due::{AllDue, Unacknowledged};
 use gateway::Gateway;
 use news::{News, Priority};
 pub use recover::Recovery;
 
-/// Messages of rooms whose members are being looked up.
-const ROOM_MESSAGES: usize = 4_096;
+/// Messages whose accounts are being looked up.
+const LOOK_UPS: usize = 4_096;
 
 pub struct Push {
     config: Arc<ArcSwap<Config>>,
     pub gateway: Gateway,
     pub due: AllDue,
     pub recovery: Recovery,
-    room_messages: Arc<Semaphore>,
+    look_ups: Arc<Semaphore>,
 }
 
 impl Push {
@@ -49,7 +51,7 @@ impl Push {
             gateway,
             due: AllDue::default(),
             recovery: Recovery::default(),
-            room_messages: Arc::new(Semaphore::new(ROOM_MESSAGES)),
+            look_ups: Arc::new(Semaphore::new(LOOK_UPS)),
         }
     }
 
@@ -97,16 +99,17 @@ impl Push {
         }
     }
 
-    /// A room has sent a message that concerns these accounts, wherever they are.
-    pub fn handle_room_message(
+    /// This node answers for all devices of these accounts, wherever they are.
+    pub fn handle_unattended(
         self: &Arc<Self>,
         message: &Stanza,
+        saved: Option<MessageId>,
         accounts: Vec<BareJid>,
         router: &Arc<Router>,
     ) {
-        let news = News::of(message, None, router.now(), self.config.load().modules.push.content)
+        let news = News::of(message, saved, router.now(), self.config.load().modules.push.content)
             .filter(|news| news.priority > Priority::Silent);
-        let Some((news, turn)) = news.zip(self.room_messages.clone().try_acquire_owned().ok()) else {
+        let Some((news, turn)) = news.zip(self.look_ups.clone().try_acquire_owned().ok()) else {
             return;
         };
         let (push, router) = (self.clone(), router.clone());

@@ -292,8 +292,9 @@ impl Given {
 pub trait OnDelivered: Send + Sync {
     fn on_delivered(&self, delivered: &Delivered<'_>, router: &Arc<Router>);
 
-    /// A room has sent a message that concerns these accounts, whether they are in it or not. Called on its owner node.
-    fn on_room_message(&self, _message: &Stanza, _concerned: &[BareJid], _router: &Arc<Router>) {}
+    /// A message concerns these accounts, and no node calls `on_delivered` for them: it is a room's, or it was passed
+    /// to this node for a session that has ended since.
+    fn on_unattended(&self, _: &Stanza, _saved: Option<MessageId>, _accounts: &[BareJid], _: &Arc<Router>) {}
 }
 
 /// Called for a message that no session took, behind its save.

@@ -14,6 +14,7 @@ use crate::push::{Push, change};
 use crate::router::hooks::{Answer, AnswerIq, Delivered, Iq, IqResult, OnDelivered, OnSession};
 use crate::router::{Router, stanza_error};
 use crate::session::Session;
+use crate::storage::MessageId;
 use crate::storage::push::{PushDevice, PushRecord, Registration};
 
 /// Of a request that is kept.
@@ -44,8 +45,14 @@ impl OnDelivered for PushModule {
         self.push.handle_delivered(delivered, router);
     }
 
-    fn on_room_message(&self, message: &Stanza, concerned: &[BareJid], router: &Arc<Router>) {
-        self.push.handle_room_message(message, concerned.to_vec(), router);
+    fn on_unattended(
+        &self,
+        message: &Stanza,
+        saved: Option<MessageId>,
+        accounts: &[BareJid],
+        router: &Arc<Router>,
+    ) {
+        self.push.handle_unattended(message, saved, accounts.to_vec(), router);
     }
 }
 

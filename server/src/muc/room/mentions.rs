@@ -37,7 +37,7 @@ impl Room {
                 .modules()
                 .delivered
                 .iter()
-                .for_each(|(_, hook)| hook.on_room_message(&message.stanza, &concerned, &self.router));
+                .for_each(|(_, hook)| hook.on_unattended(&message.stanza, None, &concerned, &self.router));
         }
         if self.record.config.forwards_mentions {
             self.forward_mentions(message, mentioned);
