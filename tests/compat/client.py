@@ -1,19 +1,22 @@
-"""A client of the barest kind, over TCP without TLS."""
+"""Clients of the barest kind."""
 import base64
 import re
 import socket
+import ssl
 
 
 class Client:
-    """Logged in with the password that everybody has."""
+    """Logged in without TLS, with the password that everybody has."""
 
     def __init__(self, address, name, resource):
         self.name = name
         host, _, port = address.rpartition(":")
         self._socket = socket.create_connection((host, int(port)), timeout=30)
         self._heard = ""
+        self._log_in(base64.b64encode(f"\0{name}\0secret".encode()).decode(), resource)
+
+    def _log_in(self, login, resource):
         self._open()
-        login = base64.b64encode(f"\0{name}\0secret".encode()).decode()
         self.send(f"<auth xmlns='urn:ietf:params:xml:ns:xmpp-sasl' mechanism='PLAIN'>{login}</auth>")
         self.hear("<success")
         self._open()
@@ -65,3 +68,19 @@ class Client:
         while self._socket.recv(65536):
             pass
         self._socket.close()
+
+
+class Device(Client):
+    """Logged in by SASL2 under TLS, with a token for the next time."""
+
+    def _log_in(self, login, resource):
+        context = ssl.create_default_context()
+        context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+        self._socket = context.wrap_socket(self._socket)
+        self._open()
+        self.send(f"<authenticate xmlns='urn:xmpp:sasl:2' mechanism='PLAIN'><initial-response>{login}</initial-response>"
+                  "<user-agent id='d4565fa7-4d72-4749-b3d3-740edbf87770'><software>App</software><device>Phone</device></user-agent>"
+                  "<request-token xmlns='urn:xmpp:fast:0' mechanism='HT-SHA-256-NONE'/>"
+                  f"<bind xmlns='urn:xmpp:bind:0'><tag>{resource}</tag></bind></authenticate>")
+        self.hear("<token")
+        self.hear("</stream:features>")

@@ -14,7 +14,7 @@ use sasl::common::scram::{Sha1, Sha256};
 use crate::client::Client;
 use crate::replies::{address, get};
 use crate::server::Server;
-use crate::then::{Kept, say_again, versions};
+use crate::then::{Kept, say_again, text, versions};
 
 #[test]
 fn an_sqlite_folder_opens_whole() {
@@ -56,7 +56,17 @@ fn finds_everything(version: &Path, store: &str, variables: &[(&str, &str)]) -> 
     // What is new goes beside what is old.
     assert_eq!(server.json(&["mam", "verify"])["mam"]["verify"]["faults"], 0);
     assert_eq!(server.json(&["mam", "count"])["mam"]["count"][0]["messages"], 9);
+    if text(version, &format!("{store}.txt")).contains("listRooms") {
+        the_room_remembers(&server);
+    }
     server
+}
+
+fn the_room_remembers(server: &Server) {
+    let mut nurse = Client::login(server.client_port(), "nurse", "kitchen");
+    let join = "<x xmlns='http://jabber.org/protocol/muc'/>";
+    nurse.send(&format!("<presence to='ball@conference.localhost/Angelica'>{join}</presence>"));
+    assert!(nurse.hear("<subject>Masks</subject>").contains("Your mother craves a word with you"));
 }
 
 /// Each with what was kept of it for its mechanism alone.
