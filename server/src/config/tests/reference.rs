@@ -91,7 +91,16 @@ fn the_resolved_form_is_the_same_configuration() {
     config.storage.postgres.url = Some(Secret::new("postgres://meerkat@localhost/meerkat"));
     config.storage.redis.password = None;
     config.storage.s3.secret_key = Some(Secret::new("***"));
-    config.tls.seal_key = Some(Secret::new("***"));
+    for secret in [
+        &mut config.tls.seal_key,
+        &mut config.auth.fast.key,
+        &mut config.auth.http.authorization,
+        &mut config.auth.ldap.password,
+        &mut config.auth.jwt.secret,
+        &mut config.modules.external_services.services.0[0].secret,
+    ] {
+        *secret = Some(Secret::new("***"));
+    }
     config.component.0[0].secret = Secret::new("***");
     assert_eq!(read(&resolved_toml(&config)), Ok(config.clone()));
     config.listen.metrics.0.clear();
