@@ -80,8 +80,6 @@ pub enum Fault {
     Syntax { reason: String },
     /// There is no such key.
     UnknownKey { nearest: String },
-    /// Designed, and not built yet.
-    NotSupported,
     /// The plugin exists, and this binary was compiled without it.
     NotCompiled { feature: &'static str },
     /// A key that may be absent, but not with another setting.
@@ -124,7 +122,6 @@ impl fmt::Display for Fault {
             Fault::Unreadable { file, reason } => write!(f, "cannot read {file}: {reason}"),
             Fault::Syntax { reason } => write!(f, "not TOML: {reason}"),
             Fault::UnknownKey { nearest } => write!(f, "unknown key; the nearest known key is {nearest}"),
-            Fault::NotSupported => f.write_str("not supported by this version"),
             Fault::NotCompiled { feature } => {
                 write!(f, "this binary was built without it; build with `--features {feature}`")
             }

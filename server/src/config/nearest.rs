@@ -8,7 +8,12 @@ pub(super) fn nearest_key<'a>(unknown: &str, known: &'a [String]) -> &'a str {
     let (section, name) = split(unknown);
     let score = |candidate: &&String| {
         let (candidate_section, candidate_name) = split(candidate);
-        jaro_winkler(name, candidate_name) + 0.2 * jaro_winkler(section, candidate_section)
+        // Other servers' names for modules have words before ours: `mod_muc`, `mod_http_upload`.
+        let is_prefixed = candidate_section == "modules"
+            && section == "modules"
+            && name.strip_suffix(candidate_name).is_some_and(|before| before.ends_with('_'));
+        let likeness = if is_prefixed { 1.0 } else { jaro_winkler(name, candidate_name) };
+        likeness + 0.2 * jaro_winkler(section, candidate_section)
     };
     known.iter().max_by(|one, other| score(one).total_cmp(&score(other))).map_or("", String::as_str)
 }

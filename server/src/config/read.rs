@@ -10,17 +10,6 @@ use super::schema::{Key, Section, Setting, Shown};
 use super::source::{Content, Node, parse_value};
 use super::values::Tables;
 
-/// Sections and words that are designed, and not built yet.
-const NOT_YET: &[&str] = &[
-    "listen.admin",
-    "listen.http",
-    "modules.mam",
-    "modules.http_upload",
-    "outbox",
-    "storage.kafka",
-    "storage.main.postgres",
-];
-
 pub(super) struct Reader {
     pub problems: Vec<Problem>,
     /// Every key there is, with its path.
@@ -51,13 +40,12 @@ impl Reader {
         };
         let found = words.iter().find(|word| *word == text).copied();
         if found.is_none() {
-            let fault = if NOT_YET.contains(&format!("{path}.{text}").as_str()) {
-                Fault::NotSupported
-            } else {
-                let nearest = nearest_word(text, words.iter().copied()).unwrap_or_default();
-                Fault::UnknownWord { found: text.clone(), words: words.to_vec(), nearest }
-            };
-            self.fault(node, path, fault);
+            let nearest = nearest_word(text, words.iter().copied()).unwrap_or_default();
+            self.fault(
+                node,
+                path,
+                Fault::UnknownWord { found: text.clone(), words: words.to_vec(), nearest },
+            );
         }
         found
     }
@@ -80,12 +68,8 @@ impl Reader {
     }
 
     fn unknown(&mut self, node: &Node, path: &str) {
-        let fault = if NOT_YET.contains(&without_indices(path).as_str()) {
-            Fault::NotSupported
-        } else {
-            Fault::UnknownKey { nearest: nearest_key(&without_indices(path), &self.known).to_owned() }
-        };
-        self.fault(node, path, fault);
+        let nearest = nearest_key(&without_indices(path), &self.known).to_owned();
+        self.fault(node, path, Fault::UnknownKey { nearest });
     }
 
     /// An entry of a list of tables that must have all its required keys.

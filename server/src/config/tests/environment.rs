@@ -102,7 +102,7 @@ fn faults_name_the_variable() {
             "MEERKAT__LIMITS__STANZA_DEPTH: limits.stanza_depth: must be from 8 to 1000, not 4",
             "MEERKAT__LISTEN__C2S__7__PORT: listen.c2s[7]: the list has 2 entries, counted from 0",
             "MEERKAT__MESSAGES: messages: must be a table, not this text",
-            "MEERKAT__MODULES__HTTP_UPLOAD__URL: modules.http_upload: not supported by this version",
+            "MEERKAT__MODULES__HTTP_UPLOAD__URL: modules.http_upload: unknown key; the nearest known key is modules.upload",
             "MEERKAT__MODULES__REGISTER__ENABLED: modules.register.enabled: must be true or false, not this text",
             "MEERKAT__TLS__CERTIFICATES__0__KEY: tls.certificates[0].certificate: missing; the table cannot do without it",
         ]

@@ -41,7 +41,7 @@ enabled = true
         "m.toml:5: general.drain_seconds: must be a number from 1 to 3600, not a string",
         "m.toml:8: limits.stanza_bytes: must be from 10000 to 16777216, not 9999",
         "m.toml:9: limits.mailbox_stanzas: must be from 64 to 1000000, not -1",
-        "m.toml:11: modules.http_upload: not supported by this version",
+        "m.toml:11: modules.http_upload: unknown key; the nearest known key is modules.upload",
     ];
     let found = complaints(toml, &[]);
     // Which level is nearest to "loud" is a matter of taste.
@@ -193,11 +193,13 @@ fn values_that_are_malformed() {
 }
 
 #[test]
-fn what_is_not_built_yet_is_said_so() {
-    let toml = "[modules.http_upload]
-url = \"x\"
-";
-    assert_eq!(complaints(toml, &[]), ["m.toml:1: modules.http_upload: not supported by this version",]);
+fn another_servers_name_for_a_module_leads_to_ours() {
+    for (theirs, ours) in [("http_upload", "upload"), ("mod_muc", "muc"), ("mod_muc_light", "muc_light")] {
+        assert_eq!(
+            complaints(&format!("[modules.{theirs}]\nhost = \"x\"\n"), &[]),
+            [format!("m.toml:1: modules.{theirs}: unknown key; the nearest known key is modules.{ours}")]
+        );
+    }
 }
 
 #[test]
