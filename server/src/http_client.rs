@@ -20,8 +20,8 @@ use hyper_util::rt::{TokioExecutor, TokioTimer};
 use rustls::ClientConfig;
 
 use crate::dns::is_public;
+use crate::percent;
 use crate::storage::Fut;
-use crate::uploads::escape;
 
 pub const FORM: &str = "application/x-www-form-urlencoded";
 /// Idle connections that are kept to one host.
@@ -152,7 +152,7 @@ pub fn tls_config(authorities: Option<&Path>) -> Result<ClientConfig, HttpError>
 pub fn form(fields: &[(&str, &str)]) -> Bytes {
     fields
         .iter()
-        .map(|(name, value)| format!("{name}={}", escape(value)))
+        .map(|(name, value)| format!("{name}={}", percent::encode(value)))
         .collect::<Vec<_>>()
         .join("&")
         .into()

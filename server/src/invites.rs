@@ -10,6 +10,7 @@ use sha2::{Digest, Sha256};
 use xmpp_core::{BareJid, Stanza, StanzaError, Type, ns};
 
 use crate::config::{Config, DirectoryKind};
+use crate::percent;
 use crate::random::random_id;
 use crate::retention::DAY;
 use crate::router::peers::NodeCommand;
@@ -17,7 +18,7 @@ use crate::router::{Router, stanza_error};
 use crate::storage::records::Collection;
 use crate::storage::subscription::Verb;
 use crate::storage::{Millis, RosterLimits, Store, StoreError, Write};
-use crate::uploads::{Uploads, escape};
+use crate::uploads::Uploads;
 
 const COLLECTION: &str = "invite";
 /// A node that does not hear of a new one in this time finds it within a minute.
@@ -244,12 +245,12 @@ impl Invite {
 
     /// XEP-0445 section 2.
     pub fn uri(&self, token: &str) -> String {
-        let domain = escape(&self.domain);
+        let domain = percent::encode(&self.domain);
         let may_register = if self.registers { ";ibr=y" } else { "" };
         match (&self.username, self.inviter.as_ref().and_then(BareJid::local).filter(|_| self.subscribes)) {
-            (Some(name), _) => format!("xmpp:{}@{domain}?register;preauth={token}", escape(name)),
+            (Some(name), _) => format!("xmpp:{}@{domain}?register;preauth={token}", percent::encode(name)),
             (None, Some(inviter)) => {
-                format!("xmpp:{}@{domain}?roster;preauth={token}{may_register}", escape(inviter))
+                format!("xmpp:{}@{domain}?roster;preauth={token}{may_register}", percent::encode(inviter))
             }
             (None, None) => format!("xmpp:{domain}?register;preauth={token}"),
         }

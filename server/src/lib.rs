@@ -30,6 +30,7 @@ pub mod modules;
 pub mod muc;
 pub mod node;
 pub mod passwords;
+mod percent;
 pub mod plugins;
 pub mod process;
 pub mod pubsub;

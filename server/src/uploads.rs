@@ -30,10 +30,11 @@ use tokio::sync::Notify;
 use crate::clock::Clock;
 use crate::config::{Config, Limit};
 use crate::expiry::ExpiryClock;
+use crate::percent;
 use crate::storage::*;
 
 pub use blob_stores::BlobStores;
-pub use public_url::{PublicUrl, escape};
+pub use public_url::PublicUrl;
 pub use request::{SlotError, SlotRequest};
 pub use titles::{disposition, is_media_type};
 
@@ -280,7 +281,7 @@ impl Uploads {
             .place
             .load()
             .base(config.modules.upload.base_url.as_ref().or(config.general.http_url.as_ref()), domain);
-        format!("{base}/upload/{}/{}", file.name, escape(&file.title))
+        format!("{base}/upload/{}/{}", file.name, percent::encode(&file.title))
     }
 
     pub fn now(&self) -> Millis {

@@ -1,5 +1,7 @@
 //! The URL of `storage.redis.url`: `redis[s]://[USER[:PASSWORD]@]HOST[:PORT][,HOST[:PORT]...][/DATABASE]`.
 
+use crate::percent;
+
 /// What the URL says.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RedisUrl {
@@ -36,7 +38,7 @@ impl RedisUrl {
 
 /// `None` where it is empty.
 fn word(text: &str) -> Option<Option<String>> {
-    let text = unescape(text)?;
+    let text = percent::decode(text)?;
     Some((!text.is_empty()).then_some(text))
 }
 
@@ -54,19 +56,6 @@ fn server(text: &str) -> Option<(String, u16)> {
     }
     let port = port.map_or(Some(PORT), |port| port.parse().ok().filter(|port| *port != 0))?;
     Some((host.to_owned(), port))
-}
-
-/// Takes back the percent-encoding of RFC 3986 section 2.1.
-fn unescape(text: &str) -> Option<String> {
-    let mut bytes = Vec::with_capacity(text.len());
-    let mut rest = text;
-    while let Some((plain, behind)) = rest.split_once('%') {
-        bytes.extend_from_slice(plain.as_bytes());
-        bytes.push(u8::from_str_radix(behind.get(..2)?, 16).ok()?);
-        rest = behind.get(2..)?;
-    }
-    bytes.extend_from_slice(rest.as_bytes());
-    String::from_utf8(bytes).ok()
 }
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! Where clients reach us over HTTP, and how a name is written in a URL.
+//! Where clients reach us over HTTP.
 
 use std::net::SocketAddr;
 
@@ -43,21 +43,6 @@ impl PublicUrl {
     }
 }
 
-/// A segment of a path: all but RFC 3986's unreserved characters in percent-encoding.
-pub fn escape(text: &str) -> String {
-    let mut escaped = String::with_capacity(text.len());
-    for byte in text.bytes() {
-        match byte {
-            b'A'..=b'Z' | b'a'..=b'z' | b'0'..=b'9' | b'-' | b'.' | b'_' | b'~' => escaped.push(byte.into()),
-            _ => {
-                escaped.push('%');
-                escaped.push_str(&hex::encode_upper([byte]));
-            }
-        }
-    }
-    escaped
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -78,7 +63,5 @@ mod tests {
         assert_eq!(place.base(None, "bücher.example"), "https://xn--bcher-kva.example");
         let base: Uri = "https://files.example.com/x/".parse().expect("a URI");
         assert_eq!(place.base(Some(&base), "example.com"), "https://files.example.com/x");
-        assert_eq!(escape("très cool.jpg"), "tr%C3%A8s%20cool.jpg");
-        assert_eq!(escape("a/b?c#d%e"), "a%2Fb%3Fc%23d%25e");
     }
 }

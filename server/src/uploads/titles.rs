@@ -1,6 +1,6 @@
 //! Names of files and media types: what is one, and what goes together.
 
-use super::escape;
+use crate::percent;
 
 /// As long as a file's name is on most disks.
 const TITLE_BYTES: usize = 255;
@@ -63,7 +63,7 @@ pub fn disposition(title: &str, media_type: Option<&str>) -> String {
         .chars()
         .map(|char| if char.is_ascii_graphic() && !matches!(char, '"' | '\\' | '%') { char } else { '_' })
         .collect();
-    format!("{kind}; filename=\"{plain}\"; filename*=UTF-8''{}", escape(title))
+    format!("{kind}; filename=\"{plain}\"; filename*=UTF-8''{}", percent::encode(title))
 }
 
 #[cfg(test)]

@@ -6,8 +6,7 @@ use parking_lot::Mutex;
 use serde_json::json;
 
 use super::{Outcome, Priority, Sender, Summary, TOKEN_SECONDS, failed, pkcs8};
-use crate::config;
-use crate::uploads::escape;
+use crate::{config, percent};
 
 pub struct Apns {
     settings: config::Apns,
@@ -46,7 +45,7 @@ impl Apns {
             ),
         };
         let base = self.settings.url.as_ref().map_or("https://api.push.apple.com", |url| url.base());
-        let head = Request::post(format!("{base}/3/device/{}", escape(device)))
+        let head = Request::post(format!("{base}/3/device/{}", percent::encode(device)))
             .header("authorization", format!("bearer {}", self.token(now).map_err(failed)?))
             .header("apns-topic", self.settings.topic.as_deref().unwrap_or_default())
             .header("apns-push-type", kind)
