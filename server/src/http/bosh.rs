@@ -25,11 +25,14 @@ pub async fn answer(
     headers: HeaderMap,
     body: Body,
 ) -> Response {
-    if let Some(why) = caller.refusal(&headers, &site.config.load()) {
-        let mut refusal = sentence(StatusCode::FORBIDDEN, why);
-        refusal.headers_mut().remove(header::ACCESS_CONTROL_ALLOW_ORIGIN);
-        return refusal;
-    }
+    let client = match caller.xmpp_client(&headers, &site.config.load()) {
+        Ok(client) => client,
+        Err(why) => {
+            let mut refusal = sentence(StatusCode::FORBIDDEN, why);
+            refusal.headers_mut().remove(header::ACCESS_CONTROL_ALLOW_ORIGIN);
+            return refusal;
+        }
+    };
     if method == Method::OPTIONS {
         let mut answer = empty(StatusCode::NO_CONTENT);
         set(&mut answer, header::ACCESS_CONTROL_ALLOW_METHODS, "OPTIONS, POST");
@@ -40,7 +43,6 @@ pub async fn answer(
     if method != Method::POST {
         return sentence(StatusCode::OK, "This is XMPP over BOSH. A client posts to it");
     }
-    let client = caller.client(&headers);
     let xml = match tokio::time::timeout(BODY_TIME, to_bytes(body, site.c2s.bosh_request_bytes())).await {
         Ok(Ok(bytes)) => {
             // Held requests are not to use up the places of uploads. A proxy's connection serves many clients.

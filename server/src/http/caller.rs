@@ -57,20 +57,22 @@ impl Caller {
         named.or(text(headers, header::HOST))?.parse().ok()
     }
 
-    /// The reason for which it may not speak XMPP. A program that is no page names no origin.
-    pub fn refusal(&self, headers: &HeaderMap, config: &Config) -> Option<&'static str> {
+    /// The client, or the reason for which it may not speak XMPP. A program that is no page names no origin.
+    pub fn xmpp_client(&self, headers: &HeaderMap, config: &Config) -> Result<WebPeer, &'static str> {
         let settings = &config.modules.websocket;
-        if settings.require_tls && self.client(headers).tls.is_none() {
-            return Some("XMPP is spoken only over HTTPS here");
+        let client = self.client(headers);
+        if settings.require_tls && client.tls.is_none() {
+            return Err("XMPP is spoken only over HTTPS here");
         }
-        let origin = headers.get(header::ORIGIN)?.to_str().unwrap_or_default();
+        let Some(origin) = headers.get(header::ORIGIN) else { return Ok(client) };
+        let origin = origin.to_str().unwrap_or_default();
         let is_own =
             origin.split_once("://").zip(self.host(headers)).is_some_and(|((_, page), host)| host == page);
         let is_listed = settings
             .origins
             .iter()
             .any(|listed| listed == "*" || listed.trim_end_matches('/').eq_ignore_ascii_case(origin));
-        (!is_own && !is_listed).then_some("Pages of this origin may not connect here")
+        if is_own || is_listed { Ok(client) } else { Err("Pages of this origin may not connect here") }
     }
 
     fn trusts(&self, ip: IpAddr) -> bool {

@@ -45,10 +45,10 @@ pub async fn upgrade(
             "A handshake has a key of 16 bytes, and the subprotocol xmpp",
         );
     };
-    if let Some(why) = caller.refusal(&headers, &site.config.load()) {
-        return sentence(StatusCode::FORBIDDEN, why);
-    }
-    let client = caller.client(&headers);
+    let client = match caller.xmpp_client(&headers, &site.config.load()) {
+        Ok(client) => client,
+        Err(why) => return sentence(StatusCode::FORBIDDEN, why),
+    };
     let Some(permit) = site.c2s.admit(&client) else {
         return sentence(StatusCode::SERVICE_UNAVAILABLE, "There are too many connections");
     };
