@@ -13,6 +13,7 @@ pub mod cold;
 pub mod events;
 pub mod files;
 pub mod finding;
+pub mod inbox;
 pub mod leases;
 pub mod nodes;
 pub mod numbers;

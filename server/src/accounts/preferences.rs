@@ -7,8 +7,6 @@ use crate::config::Archiving;
 /// Where they are stored, as the `<prefs/>` that they were set by.
 pub const COLLECTION: &str = "archive";
 pub const KEY: &str = "preferences";
-/// The collection of its settings for single conversations, by the other party's address.
-pub const CONVERSATION_SETTINGS: &str = "inbox settings";
 
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Preferences {

@@ -3,17 +3,16 @@
 use std::sync::Arc;
 
 use serde::Serialize;
-use serde_json::Value;
 use xmpp_core::{BareJid, Condition, Element, ErrorType, Jid, Stanza, Type, forms, ns};
 
 use super::due::Unacknowledged;
 use super::news::{News, Priority};
 use super::{Push, change, session_of};
 use crate::accounts::AccountInfo;
-use crate::accounts::preferences::CONVERSATION_SETTINGS;
 use crate::config::PushContent;
 use crate::router::Router;
 use crate::storage::StoreError;
+use crate::storage::inbox::{CONVERSATION_SETTINGS, Settings};
 use crate::storage::push::{PushRecord, Registration};
 use crate::storage::records::Collection;
 use crate::telemetry::push::WakeUp;
@@ -114,11 +113,8 @@ impl Push {
             Collection { store: &*router.store, owner: account.number, name: CONVERSATION_SETTINGS };
         let mut heard = Vec::new();
         for news in all {
-            let muted_until = settings
-                .read::<Value>(news.from.bare_str())
-                .await?
-                .and_then(|own| own["mutedUntil"].as_u64());
-            heard.extend((muted_until <= Some(router.now())).then(|| news.clone()));
+            let own: Settings = settings.read(news.from.bare_str()).await?.unwrap_or_default();
+            heard.extend((own.muted_until <= router.now()).then(|| news.clone()));
         }
         let Some(News { from, body, priority, messages, .. }) = heard.into_iter().reduce(News::join) else {
             return Ok(None);

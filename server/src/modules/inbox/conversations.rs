@@ -11,11 +11,11 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Jid, Stanza, StanzaError, ns};
 
 use crate::accounts::AccountInfo;
-use crate::accounts::preferences::CONVERSATION_SETTINGS;
 use crate::muc::log::Message;
 use crate::muc::record::rooms_of;
 use crate::router::{Router, stanza_error, wait};
 use crate::storage::archive::{End, Filter};
+use crate::storage::inbox::{CONVERSATION_SETTINGS, ReadMark, Settings};
 use crate::storage::records::{decode, encode};
 use crate::storage::{AccountNumber, MessageId, Millis, StoreError, Write};
 
@@ -46,25 +46,6 @@ pub struct Conversation {
     pub settings: Settings,
     /// Messages from the peer, ever.
     received: u64,
-}
-
-#[derive(Clone, Default, Serialize, Deserialize)]
-#[serde(default, rename_all = "camelCase")]
-pub struct Settings {
-    /// With the last message at that time: a later one brings the conversation back to the inbox.
-    moved_to: Option<(String, MessageId)>,
-    read: Option<ReadMark>,
-    pub muted_until: Millis,
-}
-
-/// The user has called a conversation read, or unread.
-#[derive(Clone, Copy, Serialize, Deserialize)]
-struct ReadMark {
-    /// Reading that came later goes before it.
-    time: Millis,
-    last: MessageId,
-    received: u64,
-    unread: u64,
 }
 
 #[derive(Default, Serialize, Deserialize)]
