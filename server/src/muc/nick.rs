@@ -12,10 +12,17 @@ pub fn key(name: &str) -> String {
     for letter in name.nfkc().flat_map(char::to_lowercase).filter(|letter| !is_invisible(*letter)) {
         match letter.is_ascii() {
             true => folded.push(letter),
-            false => folded.extend(skeleton(letter.encode_utf8(&mut [0; 4]))),
+            false => folded.push_str(&look_of(letter)),
         }
     }
     folded.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+/// A Cyrillic `м` looks like no Latin letter, but its capital does.
+fn look_of(letter: char) -> String {
+    let [small, capital] = [letter.to_string(), letter.to_uppercase().to_string()]
+        .map(|form| String::from_iter(skeleton(&form)));
+    (if capital.is_ascii() && !small.is_ascii() { capital } else { small }).to_ascii_lowercase()
 }
 
 pub fn key_of(address: &Jid) -> String {
@@ -51,6 +58,10 @@ mod tests {
         {
             assert_eq!(key(name), "romeo", "{name}");
         }
+        for name in ["\u{422}y\u{412}alt", "\u{3a4}y\u{392}alt", "\u{a4d4}yb\u{13aa}lt"] {
+            assert_eq!(key(name), "tybalt", "{name}");
+        }
+        assert_eq!(key("МАРИЯ"), key("мария"));
         for (one, other) in [("user1", "userl"), ("rené", "rene"), ("🦊", "🐺"), ("罗密欧", "朱丽叶")]
         {
             assert_ne!(key(one), key(other));
