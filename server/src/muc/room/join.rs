@@ -153,7 +153,13 @@ impl Room {
         {
             return Err(StanzaError::not_authorized().with_text("the room's password is missing or wrong"));
         }
-        let most = self.config().modules.muc.occupants.min(config.max_occupants.unwrap_or(u32::MAX)) as usize;
+        self.check_capacity(account, address)
+    }
+
+    /// Section 7.2.9: is there a place for one more session under this nick?
+    pub(super) fn check_capacity(&self, account: &BareJid, address: &Jid) -> Result<(), StanzaError> {
+        let wanted = self.record.config.max_occupants.unwrap_or(u32::MAX);
+        let most = self.config().modules.muc.occupants.min(wanted) as usize;
         let beyond = if self.affiliation_of(account) >= Affiliation::Admin { ADMINS_BEYOND } else { 0 };
         let own = self.occupants.get(&nick::key_of(address));
         if own.map_or(self.occupants.len() >= most + beyond, |own| own.sessions.len() >= SESSIONS_OF_A_NICK) {

@@ -198,6 +198,12 @@ impl Room {
     ) -> Result<(), StanzaError> {
         self.check_majority()?;
         self.check_nick(&own.account(), &address)?;
+        // Only a session that is alone in both nicks takes its place along.
+        let key = nick::key_of(&address);
+        if key != nick::key_of(&own.address) && (own.sessions.len() > 1 || self.occupants.contains_key(&key))
+        {
+            self.check_capacity(&own.account(), &address)?;
+        }
         let mut leaving = own.clone();
         let mut renamed = self.with_session(&address, seat, presence);
         if renamed.address == own.address {
