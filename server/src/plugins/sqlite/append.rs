@@ -21,24 +21,27 @@ use crate::storage::{Draft, MessageId, Millis, Owner};
 
 const TIME_BYTES: usize = "2026-11-21T11:50:00.123Z".len();
 
-const APPEND: &str = "INSERT INTO message (id, time, owners, stanza) SELECT
-    ?1 + key,
-    CAST(substr(?2, value >> 32, 24) AS TEXT),
-    substr(?2, (value >> 32) + 24, (value >> 22) & 1023),
-    substr(?2, (value >> 32) + 24 + ((value >> 22) & 1023), value & 4194303)
-    FROM json_each(?3)";
+/// `OFFSET` keeps SQLite from flattening the subquery, after which it would parse each number anew for each of its six uses.
+macro_rules! append {
+    () => {
+        "INSERT INTO message (id, time, owners, stanza) SELECT
+        ?1 + key,
+        CAST(substr(?2, value >> 32, 24) AS TEXT),
+        substr(?2, (value >> 32) + 24, (value >> 22) & 1023),
+        substr(?2, (value >> 32) + 24 + ((value >> 22) & 1023), value & 4194303)
+        FROM (SELECT key, value FROM json_each(?3) LIMIT -1 OFFSET 0)"
+    };
+}
+
+const APPEND: &str = append!();
 
 /// With a row for the outbox: still one call, and all or nothing. (After an error in the middle the writer
 /// throws its connection away, and the transaction with it.)
-const APPEND_WITH_EVENTS: &str = "BEGIN IMMEDIATE;
-    INSERT INTO message (id, time, owners, stanza) SELECT
-    ?1 + key,
-    CAST(substr(?2, value >> 32, 24) AS TEXT),
-    substr(?2, (value >> 32) + 24, (value >> 22) & 1023),
-    substr(?2, (value >> 32) + 24 + ((value >> 22) & 1023), value & 4194303)
-    FROM json_each(?3);
-    INSERT INTO outbox (first, written, events, content) VALUES (?1, ?4, ?5, ?6);
-    COMMIT";
+const APPEND_WITH_EVENTS: &str = concat!(
+    "BEGIN IMMEDIATE; ",
+    append!(),
+    "; INSERT INTO outbox (first, written, events, content) VALUES (?1, ?4, ?5, ?6); COMMIT"
+);
 
 const APPEND_EVENTS: &str = "INSERT INTO outbox (first, written, events, content) VALUES (?, ?, ?, ?)";
 
@@ -48,11 +51,13 @@ pub struct Batch {
     count: u64,
     data: Vec<u8>,
     places: String,
+    /// The last message's time, and its text: most of a batch came within the same few milliseconds.
+    stamp: Option<(Millis, String)>,
 }
 
 impl Batch {
     pub fn new(first: MessageId) -> Batch {
-        Batch { first, count: 0, data: Vec::new(), places: String::from("[") }
+        Batch { first, count: 0, data: Vec::new(), places: String::from("["), stamp: None }
     }
 
     pub fn push(&mut self, draft: &Draft) -> MessageId {
@@ -66,7 +71,9 @@ impl Batch {
 
     fn add(&mut self, time: Millis, owners: &[Owner], stanza: &[u8]) -> MessageId {
         let start = self.data.len();
-        self.data.extend_from_slice(format_utc(time).as_bytes());
+        self.stamp.take_if(|(last, _)| *last != time);
+        let (_, stamp) = self.stamp.get_or_insert_with(|| (time, format_utc(time)));
+        self.data.extend_from_slice(stamp.as_bytes());
         debug_assert_eq!(self.data.len() - start, TIME_BYTES);
         pack_owners(owners, &mut self.data);
         let owners_len = self.data.len() - start - TIME_BYTES;
