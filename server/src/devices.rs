@@ -68,19 +68,18 @@ impl Devices {
     pub async fn verify(
         &self,
         account: &BareJid,
-        agent: &UserAgent,
+        mark: &str,
         mechanism: Mechanism,
         proof: &TokenProof,
     ) -> Result<(Proof, Vec<u8>), AuthError> {
         let router = self.router().map_err(|_| AuthError::Unavailable)?;
-        let mark = self.mark(account, agent);
-        let proves = |nonce: &str| proof.verify(&self.token(account, &mark, mechanism.name(), nonce));
+        let proves = |nonce: &str| proof.verify(&self.token(account, mark, mechanism.name(), nonce));
         if self.config.load().has_guests(account.domain()) {
             let answer = proves("").filter(|_| !router.cluster.find(account).is_empty());
             return Ok((Proof::Secret(Grant::default()), answer.ok_or(AuthError::CredentialsExpired)?));
         }
         let item =
-            router.store.login_item(account, COLLECTION, &mark).await.map_err(|_| AuthError::Unavailable)?;
+            router.store.login_item(account, COLLECTION, mark).await.map_err(|_| AuthError::Unavailable)?;
         let device: Device = item.as_ref().and_then(|item| decode(&item.value).ok()).unwrap_or_default();
         let [next, current] = [&device.next, &device.current]
             .map(|token| token.clone().zip(proves(token.as_ref().map_or("", |token| &token.nonce))));
@@ -103,19 +102,19 @@ impl Devices {
     pub async fn record_login(
         &self,
         jid: &BareJid,
+        mark: Option<&str>,
         proof: &Proof,
         inline: &Inline,
     ) -> Result<Option<Element>, StoreError> {
         let (router, config) = (self.router()?, self.config.load_full());
-        let Some(agent) = &inline.agent else { return Ok(None) };
+        let Some(mark) = mark else { return Ok(None) };
         let account = router.accounts.find(jid).get().await?.ok_or_else(|| StoreError::no_account(jid))?;
-        let mark = self.mark(jid, agent);
         let now = router.now();
         let devices = collection(&router, account.number);
         let element = |mechanism: &str, nonce: &str, expires| {
             Element::new("token", ns::FAST)
                 .attr("expiry", date::format_utc(expires))
-                .attr("token", self.token(jid, &mark, mechanism, nonce))
+                .attr("token", self.token(jid, mark, mechanism, nonce))
         };
         let given =
             |token: Option<Token>| token.map(|token| element(&token.mechanism, &token.nonce, token.expires));
@@ -135,9 +134,9 @@ impl Devices {
             (None, Proof::Token(..)) => (false, None),
             _ => (device.is_none(), device.get_or_insert_default().log_in(proof, inline, &config, now)),
         };
-        let (is_new, token) = devices.update(&mark, log_in).await?;
+        let (is_new, token) = devices.update(mark, log_in).await?;
         if is_new {
-            self.thin_out(devices, Some(&mark), now).await?;
+            self.thin_out(devices, Some(mark), now).await?;
         }
         Ok(given(token))
     }

@@ -24,7 +24,10 @@ impl Negotiator {
         {
             tracing::debug!(jid = %account, %error, "an account did not get the keys that it lacks");
         }
-        let token = match self.c2s.devices.record_login(account, &self.login.proof(), &inline).await {
+        let mark = self.login.revocable.take();
+        let mark = mark.or_else(|| Some(self.c2s.devices.mark(account, inline.agent.as_ref()?)));
+        let proof = self.login.proof();
+        let token = match self.c2s.devices.record_login(account, mark.as_deref(), &proof, &inline).await {
             Err(_) if inline.invalidate => {
                 let error = StreamError::new(StreamCondition::ResourceConstraint);
                 return self
@@ -34,7 +37,6 @@ impl Negotiator {
             // The client has its password, or its former token.
             token => token.unwrap_or_default(),
         };
-        let mark = inline.agent.as_ref().map(|agent| self.c2s.devices.mark(account, agent));
         self.login.revocable = mark.clone().filter(|_| self.login.is_by_token() && !inline.invalidate);
         let (mut session, mut results) = (None, Vec::new());
         if let Some(wanted) = &inline.resume {

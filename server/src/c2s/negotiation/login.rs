@@ -72,18 +72,20 @@ impl Negotiator {
         mechanism: Mechanism,
         proof: &TokenProof,
     ) -> Result<(BareJid, Vec<u8>), AuthError> {
+        let mark = self.c2s.devices.mark(&account, agent);
         // Failures count for the device and its address, not for the account: a forgotten phone locks nobody out.
-        let device = BareJid::new(Some(&self.c2s.devices.mark(&account, agent)), cluster::RESERVED_DOMAIN)
-            .map_err(|_| AuthError::Unavailable)?;
+        let device =
+            BareJid::new(Some(&mark), cluster::RESERVED_DOMAIN).map_err(|_| AuthError::Unavailable)?;
         if !self.may_log_in(&device).await {
             return Err(AuthError::Unavailable);
         }
-        let verified = self.c2s.devices.verify(&account, agent, mechanism, proof).await;
+        let verified = self.c2s.devices.verify(&account, &mark, mechanism, proof).await;
         if let Err(AuthError::CredentialsExpired) = verified {
             self.c2s.admission.failed_login(self.peer.ip(), Some(&device)).await;
         }
         let (proof, answer) = verified?;
         self.login.proof = Some(proof);
+        self.login.revocable = Some(mark);
         Ok((account, answer))
     }
 
