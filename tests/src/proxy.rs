@@ -21,7 +21,7 @@ pub struct Proxy {
     task: JoinHandle<()>,
 }
 
-/// What the proxy does with new connections. Open ones are closed by `Closed`, and stay silent after any other change.
+/// The proxy's treatment of new connections. Open ones are closed by `Closed`, and stay silent after any other change.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Route {
     /// To this port on loopback.
@@ -31,7 +31,7 @@ pub enum Route {
     Closed,
 }
 
-/// What happens to one request. Afterwards its connection is half-open: the server's end is never closed.
+/// A fault that hits one request. Afterwards its connection is half-open: the server's end is never closed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Fault {
     /// The server gets the request, and the client no reply.

@@ -58,7 +58,7 @@ pub struct Negotiator {
 
 /// What the negotiation came to.
 enum Outcome {
-    Bound { bound: Bound, is_managed: bool },
+    Bound(Bound),
     Resumed { session: Arc<Session>, previd: Option<String>, h: u32 },
 }
 
@@ -324,7 +324,7 @@ impl Negotiator {
                 .bind_refused(&StanzaError::not_allowed().with_text("this device's token holds no more")),
             Ok(bound) => {
                 self.negotiation.bound(&bound.session.jid);
-                self.outcome = Some(Outcome::Bound { bound, is_managed: false });
+                self.outcome = Some(Outcome::Bound(bound));
             }
             Err(error) => {
                 self.c2s.router.metrics.stanza_error(error.condition);
@@ -348,9 +348,8 @@ impl Negotiator {
         let Some(outcome) = self.outcome.take() else { return };
         self.handed_over = true;
         let generation = resume::next_generation();
-        let managed = matches!(outcome, Outcome::Resumed { .. } | Outcome::Bound { is_managed: true, .. });
         let session = match outcome {
-            Outcome::Bound { bound, .. } => {
+            Outcome::Bound(bound) => {
                 let session = bound.for_its_task();
                 let connection = Connection { socket: self.socket.clone(), generation };
                 let settings = self.settings.task.clone();
@@ -382,7 +381,6 @@ impl Negotiator {
             settings: self.settings.reader.clone(),
             generation,
             lang: established.lang.as_deref().map(Arc::from),
-            managed,
             handled: 0,
             bucket: Bucket::new(self.settings.reader.rate),
             _permit: self.permit.take(),

@@ -40,8 +40,6 @@ pub struct Reader {
     pub stop: Arc<Notify>,
     /// The stream's language, for stanzas without one (RFC 6120 section 8.1.5).
     pub lang: Option<Arc<str>>,
-    /// `<enable/>` was accepted on this session.
-    pub managed: bool,
     /// `h` at the last read.
     pub handled: u32,
     pub bucket: Bucket,
@@ -142,11 +140,11 @@ impl Reader {
             if matches!(&frame, Frame::Stanza(stanza) if stanza.kind == xmpp_core::Kind::Message)
                 && self.router.is_superseded(&self.session)
             {
-                self.router.abandon(&self.session);
+                self.router.abandon_session(&self.session);
             }
             // The client sends the rest again on its next stream.
             if self.session.inbound.is_abandoned()
-                || (self.managed && self.session.ended() == Some(End::Replaced))
+                || (self.session.inbound.is_managed() && self.session.ended() == Some(End::Replaced))
             {
                 return Some(Stop::Ended);
             }
@@ -243,14 +241,14 @@ impl Reader {
 
     async fn element(&mut self, element: Element) -> Result<(), StreamError> {
         match (element.ns(), element.name()) {
-            (ns::SM, "r") if self.managed => {
+            (ns::SM, "r") if self.session.inbound.is_managed() => {
                 // Said when everything before it is decided; the counter is read when it is written.
                 self.session.inbound.until_empty().await;
                 self.session.control.signal(&self.session, |said| {
                     said.answers_due = (said.answers_due + 1).min(ANSWERS_DUE_MAX);
                 });
             }
-            (ns::SM, "a") if self.managed => {
+            (ns::SM, "a") if self.session.inbound.is_managed() => {
                 let h = sm::parse_a(&element).ok_or(StreamError::new(StreamCondition::BadFormat))?;
                 self.session.control.signal(&self.session, |said| said.acknowledged = Some(h));
             }
@@ -269,12 +267,11 @@ impl Reader {
     }
 
     async fn enable(&mut self, element: &Element) -> Result<(), StreamError> {
-        if self.managed {
+        if self.session.inbound.is_managed() {
             // XEP-0198 section 3: a second <enable/>.
             return Err(StreamError::new(StreamCondition::PolicyViolation));
         }
         self.session.inbound.until_empty().await;
-        self.managed = true;
         let enable = super::resume::enable(
             &self.router,
             &self.session,

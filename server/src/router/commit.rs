@@ -160,7 +160,7 @@ impl Router {
         batch.retain(|pending| {
             let Some(session) = pending.routed.session() else { return true };
             if self.is_superseded(session) {
-                self.abandon(session);
+                self.abandon_session(session);
             }
             let is_abandoned = session.inbound.is_abandoned();
             if is_abandoned {
@@ -176,7 +176,7 @@ impl Router {
         let stalled = batch.iter().filter(|pending| pending.routed.came.elapsed() > LONG_STALL);
         for session in stalled.filter_map(|pending| pending.routed.session()) {
             if session.inbound.is_managed() && !session.inbound.is_abandoned() {
-                session.inbound.abandon();
+                session.inbound.abandon_connection();
                 self.disconnect(session);
             }
         }

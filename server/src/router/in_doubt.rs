@@ -23,7 +23,7 @@ const STALLED: Millis = 2_000;
 static HASHER: LazyLock<RandomState> = LazyLock::new(RandomState::new);
 
 /// Stands for an outcome that is unknown. It is never sent: the router ends the sender's stream instead, without
-/// counting the stanza.
+/// counting the stanza. It is a stanza error with a fixed text, since that is all that hooks and peer messages carry.
 pub fn in_doubt() -> StanzaError {
     wait().with_text(IN_DOUBT)
 }
@@ -86,8 +86,8 @@ impl RoutedStanza {
 
 impl Router {
     /// Ends the session without counting any further stanza, so that its client sends those again.
-    pub fn abandon(&self, session: &Session) {
-        session.inbound.abandon();
+    pub fn abandon_session(&self, session: &Session) {
+        session.inbound.abandon_connection();
         if session.end(End::InDoubt) {
             tracing::warn!(jid = %session.jid, "closing a session: the outcome of its last stanza is unknown");
         }
@@ -97,7 +97,7 @@ impl Router {
     pub(super) fn disconnect(&self, session: &Session) {
         match session.sm_id.get() {
             Some(_) => session.control.signal(session, |signals| signals.disconnect = true),
-            None => self.abandon(session),
+            None => self.abandon_session(session),
         }
     }
 

@@ -332,7 +332,7 @@ impl Router {
         match sender {
             // The operator may have stopped waiting.
             Sender::Operator(refuses) => _ = refuses.try_send(error.clone()),
-            Sender::Session(session) if is_in_doubt(error) => self.abandon(session),
+            Sender::Session(session) if is_in_doubt(error) => self.abandon_session(session),
             Sender::Remote(receipt) if is_in_doubt(error) => receipt.abandon(),
             Sender::Remote(receipt) => self.refuse_remote(receipt, stanza, error),
             Sender::Server => _ = stanza.error_reply(error).map(|reply| self.take_answer(&reply)),

@@ -59,7 +59,8 @@ impl Inbound {
         self.handled.fetch_add(u32::from(!self.is_abandoned()), Ordering::AcqRel);
     }
 
-    pub fn abandon(&self) {
+    /// Nothing more is handled or counted until the session has a new connection.
+    pub fn abandon_connection(&self) {
         self.is_abandoned.store(true, Ordering::Release);
     }
 

@@ -51,7 +51,7 @@ pub struct Account {
     pub sent: u64,
     pub acknowledged: u64,
     pub refused: u64,
-    /// Of senders whose commit was in doubt.
+    /// Counts the senders whose commit was in doubt.
     pub resumptions: u64,
     seen: Seen,
 }

@@ -108,7 +108,7 @@ impl Negotiator {
         }
         results.push(result);
         let is_managed = wanted.enable.is_some();
-        self.outcome = Some(Outcome::Bound { bound, is_managed });
+        self.outcome = Some(Outcome::Bound(bound));
         Some(InlineSession::Bound { jid, is_managed })
     }
 

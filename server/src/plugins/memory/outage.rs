@@ -15,7 +15,7 @@ use crate::storage::{Doubt, MessageId, StoreError};
 /// How long a commit is looked up before it is reported as in doubt.
 const DOUBT: Duration = Duration::from_secs(5);
 
-/// What happens to the commit that is under way when the connection breaks.
+/// The fate of the commit that is in progress when the connection breaks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Interruption {
     /// The request never reaches the database.

@@ -91,7 +91,7 @@ impl Held {
             }
         }
         for session in self.sessions.values() {
-            session.inbound.abandon();
+            session.inbound.abandon_connection();
             session.inbound.finish(0);
         }
         let mut unsaved: Vec<Pending> = self.stanzas.into_iter().chain(self.followers).collect();

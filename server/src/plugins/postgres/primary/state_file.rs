@@ -1,4 +1,4 @@
-//! What a node remembers of its database across restarts.
+//! The lineage and last commits that a node keeps across restarts.
 
 use std::io::ErrorKind;
 use std::sync::Arc;
