@@ -14,9 +14,13 @@ use xmpp_core::BareJid;
 use xmpp_core::sasl::{ScramHash, ScramSecret};
 use xmpp_core::xml::Frame;
 
+pub const GATEWAY: &str = "gateway.localhost";
+pub const GATEWAY_SECRET: &str = "the secret of the gateway";
+
 pub struct Live {
     pub node: Arc<Node>,
     pub address: SocketAddr,
+    pub component_address: SocketAddr,
     _folder: TempDir,
 }
 
@@ -56,13 +60,14 @@ impl Live {
             "[auth]\nplain_without_tls = true\n[limits]\noffline_messages = 1000000\n\
              [listen]\nhttp = []\nmetrics = []\n[[listen.c2s]]\nip = \"127.0.0.1\"\nport = 0\ntls = \"none\"\n\
              [[listen.s2s]]\nport = 0\n[[listen.component]]\nport = 0\n\
+             [[component]]\nname = \"{GATEWAY}\"\nsecret = \"{GATEWAY_SECRET}\"\n\
              [storage]\nmain = \"postgres\"\n[storage.postgres]\nurl = {url:?}\n{limits}"
         );
         let config = config::parse(&text, Path::new("meerkat.toml"), &[]).expect("a configuration");
         let node = Node::open(config, folder.path()).await.expect("the server starts");
         let listening = node.listen().expect("it listens");
         let (address, _) = listening.c2s[0];
-        Live { node, address, _folder: folder }
+        Live { node, address, component_address: listening.component[0], _folder: folder }
     }
 
     pub fn store(&self) -> &Arc<dyn Store> {

@@ -9,6 +9,7 @@
 //! `MEERKAT_OUTAGE_SECONDS` says how long a database stays away.
 
 mod away;
+mod components;
 mod conflicts;
 mod disk;
 mod late;
