@@ -32,6 +32,7 @@ while read -r line; do
         stop) run -m fast stop ;;
         kill) run -m immediate stop ;;
         promote) run promote ;;
+        detach) rm "$dir/data/standby.signal"; echo "done" ;;
         fill) dd if=/dev/zero of="$dir/ballast" bs=64k >/dev/null 2>&1 || true; echo done ;;
         free) rm -f "$dir/ballast"; echo done ;;
         pid) head -n 1 "$dir/data/postmaster.pid" ;;

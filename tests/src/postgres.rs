@@ -84,6 +84,19 @@ impl PostgresServer {
         server
     }
 
+    /// A writable copy from a base backup. It was not promoted, and so has this server's timeline.
+    pub fn copy(&self) -> PostgresServer {
+        let server = PostgresServer::kept_by(keeper(), "", &self.url("postgres")).expect("a backup is taken");
+        server.tell("detach");
+        server.tell("start");
+        server
+    }
+
+    /// A URL with this server first, and the other one second.
+    pub fn url_with(&self, other: &PostgresServer) -> String {
+        self.url("postgres").replacen("/postgres?", &format!(",127.0.0.1:{}/postgres?", other.port), 1)
+    }
+
     /// `primary`: the URL of the server that it is to follow, or nothing.
     fn kept_by(mut command: Command, settings: &str, primary: &str) -> Option<PostgresServer> {
         assert!(
@@ -256,11 +269,7 @@ impl ReplicatedPair {
 
     /// Names both hosts, the primary first.
     pub fn url(&self) -> String {
-        self.primary.url("postgres").replacen(
-            "/postgres?",
-            &format!(",127.0.0.1:{}/postgres?", self.standby.port),
-            1,
-        )
+        self.primary.url_with(&self.standby)
     }
 
     pub async fn make_synchronous(&self) {

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use cluster::{Entry, Presence, RESERVED_DOMAIN, SessionId};
 use tokio::sync::watch;
-use tokio::time::{sleep, timeout};
+use tokio::time::{Instant, sleep, timeout};
 use xmpp_core::{BareJid, Jid};
 
 use super::Node;
@@ -14,8 +14,8 @@ use crate::router::Router;
 use crate::router::routes::WIRE_VERSION;
 use crate::storage::{Failover, Lineage, StoreError};
 
-/// Each node claims the resource `LINEAGE NODE NUMBER` of this address, which puts its lineage into the Raft log. Earlier
-/// releases replicate such claims without looking at them.
+/// Each node claims a resource of this address, which puts its lineage into the Raft log ([`Statement::resource`]).
+/// Earlier releases replicate such claims without looking at them.
 static DATABASE: LazyLock<BareJid> =
     LazyLock::new(|| BareJid::new(Some("database"), RESERVED_DOMAIN).expect("a constant address"));
 /// How often the claims are compared. They are in memory.
@@ -24,10 +24,23 @@ const CLAIM_LIMIT: Duration = Duration::from_secs(2);
 /// How often the store is probed while it can save, and while it cannot.
 const PROBE_EVERY: Duration = Duration::from_secs(5);
 const RETRY_EVERY: Duration = Duration::from_millis(500);
+/// A node that has had no database for this long no longer vouches for its lineage.
+const DISCONNECTED: Duration = Duration::from_secs(10);
+/// The other nodes notice a restart of their database within this time.
+const NOTICED: Duration = Duration::from_secs(3);
 
-/// This node's claim, and the lineage in it.
+/// The content of a claim.
+#[derive(Clone, Copy, PartialEq)]
+enum Statement {
+    /// The node has not compared its lineage with the others yet.
+    Starting,
+    Connected(Lineage),
+    Disconnected(Lineage),
+}
+
+/// This node's claim.
 struct Announcement {
-    lineage: Lineage,
+    statement: Statement,
     address: Jid,
     session: SessionId,
 }
@@ -86,25 +99,40 @@ async fn reload_on_new_generation(node: Weak<Node>, mut generation: watch::Recei
 /// Announces this node's lineage, and makes the store follow the newest one of the cluster (delivery: one-database).
 async fn agree_on_database(router: Weak<Router>, stopping: watch::Receiver<bool>) {
     let mut own: Option<Announcement> = None;
+    let (mut is_starting, started, mut last_connected) = (true, Instant::now(), Instant::now());
     while let Some(router) = router.upgrade().filter(|_| !*stopping.borrow()) {
         let (cluster, Some(failover)) = (&router.cluster, router.store.failover()) else { return };
         let claims = cluster.find(&DATABASE);
-        Lineage::newest(claims.iter().filter_map(lineage_of))
-            .into_iter()
-            .for_each(|newest| failover.require(newest));
-        let is_claimed =
-            own.as_ref().is_some_and(|own| claims.iter().any(|claim| claim.session == own.session));
-        let is_up = cluster.hears_leader() && cluster.nodes().contains(&router.node());
-        // A table that has this node's claim has all earlier ones. A cluster of the first release has no claims.
-        if is_claimed || (is_up && cluster.version() < WIRE_VERSION) {
-            router.set_database_agreed(true);
+        let statements = || claims.iter().filter_map(Statement::of);
+        if let Some(newest) = Lineage::newest(statements().filter_map(Statement::lineage)) {
+            failover.require(newest);
         }
         let mut changes = failover.lineage();
         let lineage = *changes.borrow_and_update();
-        let is_announced = is_claimed && own.as_ref().is_some_and(|own| own.lineage == lineage);
-        if !is_announced && is_up && cluster.version() >= WIRE_VERSION {
-            let announced = timeout(CLAIM_LIMIT, announce(&router, &mut own, lineage)).await;
-            if announced == Ok(true) && !is_claimed {
+        // A table that has this node's claim has all earlier ones.
+        let claimed = own.as_ref().filter(|own| claims.iter().any(|claim| claim.session == own.session));
+        let claimed = claimed.map(|own| own.statement);
+        if is_starting && claimed.is_some() {
+            is_starting = is_contested(lineage, statements().collect());
+            failover.set_contested(is_starting && started.elapsed() > NOTICED);
+        }
+        let is_up = cluster.hears_leader() && cluster.nodes().contains(&router.node());
+        // A cluster of the first release has no claims.
+        if claimed.and_then(Statement::lineage).is_some() || (is_up && cluster.version() < WIRE_VERSION) {
+            router.set_database_agreed(true);
+            is_starting = false;
+        }
+        if failover.is_connected() {
+            last_connected = Instant::now();
+        }
+        let statement = match () {
+            _ if is_starting => Statement::Starting,
+            _ if last_connected.elapsed() > DISCONNECTED => Statement::Disconnected(lineage),
+            _ => Statement::Connected(lineage),
+        };
+        if claimed != Some(statement) && is_up && cluster.version() >= WIRE_VERSION {
+            let announced = timeout(CLAIM_LIMIT, announce(&router, &mut own, statement)).await;
+            if announced == Ok(true) {
                 drop(router);
                 tokio::task::yield_now().await;
                 continue;
@@ -115,18 +143,22 @@ async fn agree_on_database(router: Weak<Router>, stopping: watch::Receiver<bool>
     }
 }
 
-/// Claims the lineage, and then withdraws this node's other claims. Returns whether the table has the claim.
-async fn announce(router: &Router, own: &mut Option<Announcement>, lineage: Lineage) -> bool {
+/// A starting node cannot tell a restarted database from a physical copy of it. The running nodes can: after a restart they
+/// announce the new generation themselves, and beside a copy they stay connected to the old one.
+fn is_contested(own: Lineage, statements: Vec<Statement>) -> bool {
+    let is_older =
+        |statement: &Statement| matches!(statement, Statement::Connected(other) if own.is_restart_of(other));
+    statements.iter().any(is_older) && !statements.iter().any(|statement| statement.lineage() == Some(own))
+}
+
+/// Claims the statement, and then withdraws this node's other claims. Returns whether the table has the claim.
+async fn announce(router: &Router, own: &mut Option<Announcement>, statement: Statement) -> bool {
     let cluster = &router.cluster;
-    own.take_if(|own| own.lineage != lineage);
+    own.take_if(|own| own.statement != statement);
     let own = own.get_or_insert_with(|| {
         let session = cluster.next_session();
-        let resource = format!("{lineage} {} {}", session.node.0, session.number);
-        Announcement {
-            lineage,
-            address: DATABASE.with_resource(&resource).expect("numbers are a resource"),
-            session,
-        }
+        let address = DATABASE.with_resource(&statement.resource(session)).expect("numbers are a resource");
+        Announcement { statement, address, session }
     });
     if cluster.claim(&own.address, own.session, Presence::None).await != Ok(true) {
         return false;
@@ -141,6 +173,27 @@ async fn announce(router: &Router, own: &mut Option<Announcement>, lineage: Line
     claims.iter().any(|claim| claim.session == own.session)
 }
 
-fn lineage_of(claim: &Entry) -> Option<Lineage> {
-    claim.jid.resource()?.split(' ').next()?.parse().ok()
+impl Statement {
+    fn of(claim: &Entry) -> Option<Statement> {
+        let resource = claim.jid.resource()?;
+        let lineage = resource.split(' ').next()?.parse().ok()?;
+        let is_connected = !resource.ends_with(" disconnected");
+        Some(if is_connected { Statement::Connected(lineage) } else { Statement::Disconnected(lineage) })
+    }
+
+    fn resource(self, session: SessionId) -> String {
+        let unique = format!("{} {}", session.node.0, session.number);
+        match self {
+            Statement::Starting => format!("starting {unique}"),
+            Statement::Connected(lineage) => format!("{lineage} {unique}"),
+            Statement::Disconnected(lineage) => format!("{lineage} {unique} disconnected"),
+        }
+    }
+
+    fn lineage(self) -> Option<Lineage> {
+        match self {
+            Statement::Starting => None,
+            Statement::Connected(lineage) | Statement::Disconnected(lineage) => Some(lineage),
+        }
+    }
 }

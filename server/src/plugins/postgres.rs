@@ -192,9 +192,7 @@ impl Postgres {
 /// Finds the primary, checks that it is the right database, and migrates its schema.
 async fn open_primary(options: &Arc<Options>) -> Result<(Arc<Primary>, primary::Monitors), Opening> {
     let (named, state) = (&options.named, State::load(options).map_err(Opening::Never)?);
-    let mut session = connect::find_primary(options).await?;
-    let verified = history::verify(&mut session, options, &state.lineage).await;
-    verified.map_err(|error| Opening::of(error, named))?.map_err(Opening::Late)?;
+    let mut session = history::find_acceptable(options, &state).await?.map_err(Opening::Late)?;
     session.connection = schema::migrate(session.connection, named).await?;
     schema::refuse_unfinished_copy(&mut session.connection, named).await?;
     Primary::start(options.clone(), state, session).await

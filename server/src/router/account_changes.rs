@@ -78,7 +78,8 @@ impl Router {
         let Some(Written::Effects(effects, standings)) = doubt.written().await else { return };
         let _turn = self.lock_accounts(&accounts).await;
         for standing in standings {
-            if !self.still_stands(standing).await.unwrap_or(false) {
+            // If the read fails, a repeated notification does less harm than a lost one.
+            if !self.still_stands(standing).await.unwrap_or(true) {
                 return;
             }
         }

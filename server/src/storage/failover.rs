@@ -46,6 +46,10 @@ pub trait Failover: Send + Sync {
     fn lineage(&self) -> watch::Receiver<Lineage>;
     /// Adopts the lineage that the cluster uses, unless this node's own continues it.
     fn require(&self, lineage: Lineage);
+    /// Whether a database of that lineage is reachable.
+    fn is_connected(&self) -> bool;
+    /// While this is set the store refuses writes: the other nodes use a database of which this one is a copy.
+    fn set_contested(&self, is_contested: bool);
     /// The generation in use. When it changes, anything cached from the database may be wrong.
     fn generation(&self) -> watch::Receiver<u64>;
     /// Resolves when [`Store::health`](super::Store::health) may give another result than before this call.
@@ -71,6 +75,13 @@ impl Lineage {
             return Err(Mismatch::OldGeneration);
         }
         Ok(())
+    }
+
+    /// Whether this follows `earlier` without a promotion or a `db accept`: the same server was restarted, or a physical copy
+    /// of it was started.
+    pub fn is_restart_of(&self, earlier: &Lineage) -> bool {
+        self.generation > earlier.generation
+            && Lineage { generation: earlier.generation, ..*self } == *earlier
     }
 
     /// The newest of the lineages that nodes have announced, in the order of their announcements. Of two unrelated

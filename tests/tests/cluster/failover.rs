@@ -100,3 +100,30 @@ fn a_node_that_finds_only_the_old_primary_is_not_ready() {
     servers[2].account("juliet");
     drop(Client::login(servers[0].client_port(), "juliet", "balcony"));
 }
+
+#[test]
+fn a_node_that_starts_on_a_physical_copy_does_not_take_the_cluster_there() {
+    let (mut crowd, original) = (Crowd::new(64), PostgresServer::start("fsync = off"));
+    crowd.url = original.url("postgres");
+    let mut servers = crowd.joined(3);
+    stop(&mut servers[2]);
+    let copy = original.copy();
+
+    crowd.run(&mut servers[2], 2, &[(URL, &copy.url("postgres"))]);
+    until_logged(&servers[2], "may be a copy");
+    let started = servers[2].ctl(&["started", "--timeout", "1"]);
+    assert!(started.code != 0 && started.error.contains("may be a copy"), "{}{}", started.out, started.error);
+    servers[0].account("juliet");
+    drop(Client::login(servers[1].client_port(), "juliet", "balcony"));
+
+    stop(&mut servers[2]);
+    std::fs::remove_file(servers[2].data().join("database.json")).expect("it exists");
+    original.tell("stop");
+    original.tell("start");
+    crowd.run(&mut servers[2], 2, &[]);
+    servers[2].started();
+    until(&servers[2], |server| up(server).len() == 3);
+    let mut juliet = managed(&servers[2], "juliet", "balcony");
+    juliet.send(&message("saved"));
+    assert!(!juliet.hear("h='1'").contains("type='error'"));
+}

@@ -172,6 +172,59 @@ async fn a_copy_on_the_same_server_is_refused() {
     assert!(findings[0].seen.contains("a different database on the same server"), "{findings:?}");
 }
 
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_restart_does_not_move_a_node_to_an_unpromoted_copy() {
+    let (original, node, idle) = (PostgresServer::start("fsync = off"), Node::new(), Node::new());
+    let store = node.open(&original.url("postgres")).await;
+    let romeo = create(&store, "romeo@example.com").await.expect("creates");
+    let copy = original.copy();
+    save(&store, &[romeo], "acknowledged").await.expect("saves");
+    store.close().await;
+
+    // The copy is the first host, for a starting node and for `db accept`.
+    let url = copy.url_with(&original);
+    let (store, idle) = (node.open(&url).await, idle.open(&original.url_with(&copy)).await);
+    let refusal = tools::accept(&options(&url)).await.expect_err("it is ambiguous");
+    assert!(refusal.to_string().contains("are writable primaries"), "{refusal}");
+    idle.health().await.expect("probes");
+
+    original.tell("stop");
+    for store in [&store, &idle] {
+        eventually(async || match store.health().await {
+            Err(error) if error.to_string().contains("an outdated copy") => Ok(()),
+            other => Err(other),
+        })
+        .await;
+    }
+    original.tell("start");
+    for store in [&store, &idle] {
+        eventually(async || store.health().await).await;
+        assert_eq!(waiting(store, romeo).await.into_keys().collect::<Vec<_>>(), ["acknowledged"]);
+    }
+    assert_eq!(node.rollbacks(), 0);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn writes_without_a_synchronous_standby_do_not_exhaust_connections() {
+    let databases = ReplicatedPair::start().await;
+    databases.make_synchronous().await;
+    let mut options = options(&databases.url());
+    options.statement_limit = Duration::from_millis(500);
+    let store = Postgres::open(options).await.expect("opens");
+    let create_four = async |round: u32| {
+        let names = [0, 1, 2, 3].map(|number| format!("user{round}.{number}@example.com"));
+        futures_util::future::join_all(names.iter().map(|name| create(&store, name))).await
+    };
+    databases.standby.tell("stop");
+
+    let first = create_four(1).await;
+    assert!(first.iter().all(|created| matches!(created, Err(StoreError::InDoubt(_)))), "{first:?}");
+    let second = create_four(2).await;
+    assert!(second.iter().all(|created| matches!(created, Err(StoreError::Unavailable(_)))), "{second:?}");
+    databases.standby.tell("start");
+    eventually(async || create(&store, "juliet@example.com").await).await;
+}
+
 /// Both are on the same timeline.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_second_promoted_standby_is_refused() {

@@ -19,6 +19,7 @@ use parking_lot::Mutex;
 use sqlx::postgres::PgConnection;
 use sqlx::{Connection, Postgres, Transaction};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use tokio::task::JoinSet;
 use tokio::time::{Instant, timeout_at};
 
 use super::Options;
@@ -36,6 +37,9 @@ use crate::storage::{AccountNumber, Crowded, Doubt, Operation, StoreError, Write
 const ATTEMPTS: u32 = 5;
 /// How long one write may take: some are many statements.
 const STATEMENTS: u32 = 6;
+/// Writes are refused while this many are in doubt. Each holds backends outside the pool: one that waits for a synchronous
+/// standby outlives its connection.
+const IN_DOUBT: usize = 4;
 
 pub struct Changes(Arc<Inner>);
 
@@ -46,6 +50,8 @@ struct Inner {
     slots: Mutex<Vec<Commit>>,
     next_slot: AtomicI32,
     waiting: Arc<Semaphore>,
+    /// One task for each write that is in doubt. They end with the store.
+    lookups: Mutex<JoinSet<()>>,
 }
 
 impl Changes {
@@ -54,7 +60,8 @@ impl Changes {
         let slots = (1..=options.connections.max(1) as i32).map(|slot| Commit { boot, slot, number: 0 });
         let next_slot = AtomicI32::new(options.connections.max(1) as i32 + 1);
         let waiting = Arc::new(Semaphore::new(options.waiting_writes.clamp(1, Semaphore::MAX_PERMITS)));
-        Changes(Arc::new(Inner { pool, slots: Mutex::new(slots.collect()), next_slot, waiting, options }))
+        let (slots, lookups) = (Mutex::new(slots.collect()), Mutex::default());
+        Changes(Arc::new(Inner { pool, slots, next_slot, waiting, lookups, options }))
     }
 
     /// Goes on to its end even when nobody waits for it any more.
@@ -97,6 +104,12 @@ impl Inner {
         let (named, primary) = (&self.options.named, &self.pool.primary);
         primary.check_writable().await.map_err(|error| named.counted(error))?;
         let mut taken = self.pool.take().await.map_err(|error| named.counted(error))?;
+        if self.writes_in_doubt() >= IN_DOUBT {
+            self.pool.give_back(taken);
+            let place = &named.place;
+            let why = format!("{place} has not completed earlier commits: check its synchronous standbys");
+            return Err(named.counted(StoreError::Unavailable(why)));
+        }
         // There are as many slots as connections, and a write that has a slot has a connection.
         let slot = self.slots.lock().pop();
         let Some(mut commit) = slot else { return Err(StoreError::closed()) };
@@ -133,6 +146,12 @@ impl Inner {
             self.pool.give_back(taken);
         }
         outcome
+    }
+
+    fn writes_in_doubt(&self) -> usize {
+        let mut lookups = self.lookups.lock();
+        while lookups.try_join_next().is_some() {}
+        lookups.len()
     }
 
     /// One attempt: what was written, or why it was refused; an error when the attempt failed.
@@ -173,7 +192,7 @@ impl Inner {
                 self.options.named.watch.in_doubt();
                 tracing::error!(%error, "the outcome of a commit is unknown");
                 let (doubt, resolver) = Doubt::new(failed(&error).error.reason().to_owned(), Some(written));
-                tokio::spawn(settle::resolve(primary.clone(), commit, resolver));
+                self.lookups.lock().spawn(settle::resolve(primary.clone(), commit, resolver));
                 Err(Failed { lost: true, again: false, error: StoreError::InDoubt(doubt) })
             }
         }

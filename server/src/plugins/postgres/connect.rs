@@ -1,5 +1,6 @@
 //! Connections: how one is opened and set up, and how long a statement on it may take.
 
+use std::cmp::Reverse;
 use std::time::Duration;
 
 use futures_util::StreamExt;
@@ -94,11 +95,11 @@ fn is_about_us(error: &sqlx::Error) -> bool {
 
 /// A connection to the writable primary, for a task that has no open store.
 pub async fn connect(options: &Options) -> Result<PgConnection, Opening> {
-    Ok(find_primary(options).await?.connection)
+    Ok(find_primaries(options).await?.swap_remove(0).connection)
 }
 
-/// Tries all hosts at once. Of several writable primaries it takes the one with the highest timeline.
-pub async fn find_primary(options: &Options) -> Result<Session, Opening> {
+/// Tries all hosts at once. Returns at least one writable primary: the highest timeline first, then in the URL's order.
+pub async fn find_primaries(options: &Options) -> Result<Vec<Session>, Opening> {
     let mut attempts: FuturesUnordered<_> =
         (0..options.hosts.len()).map(|host| open(options, host)).collect();
     let (mut primaries, mut failures) = (Vec::new(), Vec::new());
@@ -116,10 +117,11 @@ pub async fn find_primary(options: &Options) -> Result<Session, Opening> {
             Err(failure) => failures.push((u8::from(!matches!(failure, Opening::Never(_))), failure)),
         }
     }
-    primaries.sort_by_key(|session| session.host);
-    let newest =
-        primaries.into_iter().rev().max_by_key(|session| session.server.map(|server| server.timeline));
-    newest.ok_or_else(|| match failures.into_iter().max_by_key(|(rank, _)| *rank) {
+    primaries.sort_by_key(|session| (Reverse(session.server.map(|server| server.timeline)), session.host));
+    if !primaries.is_empty() {
+        return Ok(primaries);
+    }
+    Err(match failures.into_iter().max_by_key(|(rank, _)| *rank) {
         Some((_, failure)) => failure,
         None => Opening::Late(no_answer(&options.named, options.connect_limit)),
     })

@@ -12,7 +12,7 @@ use super::connect::{self, Opening, Session};
 use super::locks::Locks;
 use super::primary::{State, history};
 use super::{replication, schema};
-use crate::storage::{Finding, SchemaStatus};
+use crate::storage::{Finding, SchemaStatus, StoreError};
 
 const CHECK: &str = "postgres";
 /// From here on a database is slow for each of its writes; and a clock is wrong.
@@ -22,8 +22,14 @@ const CLOCK_FAILED: f64 = 60.0;
 
 pub async fn examine(options: &Options) -> Vec<Finding> {
     let begun = Instant::now();
-    let mut session = match connect::find_primary(options).await {
-        Ok(session) => session,
+    let state = match State::load(options) {
+        Ok(state) => state,
+        Err(error) => return vec![refused(&error)],
+    };
+    // Nothing is written to a database that a node would refuse.
+    let mut session = match history::find_acceptable(options, &state).await {
+        Ok(Ok(session)) => session,
+        Ok(Err(error)) => return vec![refused(&error)],
         Err(opening) => return vec![unreachable(opening)],
     };
     let connected = begun.elapsed();
@@ -56,10 +62,6 @@ async fn look(
     options: &Options,
     connected: Duration,
 ) -> Result<Vec<Finding>, sqlx::Error> {
-    // Nothing is written to a database that a node would refuse.
-    if let Some(refused) = check_lineage(session, options).await? {
-        return Ok(vec![refused]);
-    }
     let (connection, place) = (&mut session.connection, &options.named.place);
     let (version, tls): (String, bool) = sqlx::query_as(
         "SELECT current_setting('server_version'),
@@ -86,6 +88,7 @@ async fn look(
     findings.push(replication::examine(connection).await?);
     findings.push(write(connection, options).await?);
     findings.extend(sequence_rights(connection).await?);
+    findings.extend(lineage_rights(connection).await?);
     findings.push(room(connection, options).await?);
     findings.extend(locks(connection).await?);
     findings.push(clock(connection, place).await?);
@@ -93,13 +96,9 @@ async fn look(
     Ok(findings)
 }
 
-async fn check_lineage(session: &mut Session, options: &Options) -> Result<Option<Finding>, sqlx::Error> {
-    let verified = match State::load(options) {
-        Ok(state) => history::verify(session, options, &state.lineage).await?,
-        Err(error) => Err(error),
-    };
+fn refused(error: &StoreError) -> Finding {
     let advice = "this node is not ready until storage.postgres.url leads to the current primary (docs/postgres-ha.md)";
-    Ok(verified.err().map(|error| Finding::failed(CHECK, error.reason(), advice)))
+    Finding::failed(CHECK, error.reason(), advice)
 }
 
 /// The median of a few statements that do nothing.
@@ -187,6 +186,18 @@ async fn sequence_rights(connection: &mut PgConnection) -> Result<Option<Finding
         let seen =
             format!("its user may not update the sequences {denied}: nodes fail after its next restart");
         Finding::failed(CHECK, seen, "GRANT ALL ON ALL SEQUENCES IN SCHEMA public to that user")
+    }))
+}
+
+/// A node also records each restart of the database in the table `lineage`.
+async fn lineage_rights(connection: &mut PgConnection) -> Result<Option<Finding>, sqlx::Error> {
+    let may_update: Option<bool> =
+        sqlx::query_scalar("SELECT has_table_privilege(to_regclass('lineage'), 'UPDATE')")
+            .fetch_one(connection)
+            .await?;
+    Ok((may_update == Some(false)).then(|| {
+        let seen = "its user may not update the table lineage: nodes fail after its next restart";
+        Finding::failed(CHECK, seen, "GRANT ALL ON ALL TABLES IN SCHEMA public to that user")
     }))
 }
 

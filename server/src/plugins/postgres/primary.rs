@@ -41,6 +41,8 @@ pub struct Primary {
     generation: watch::Sender<u64>,
     /// The target's clock in milliseconds since 1970, and when it was queried.
     clock: Mutex<(i64, Instant)>,
+    /// The host of the latest target.
+    last_host: Mutex<Option<usize>>,
     /// Held by the monitor that changes the target. It has the reason why each host was last rejected.
     selecting: tokio::sync::Mutex<Vec<Option<selection::Rejection>>>,
     stalls: Stalls,
@@ -57,6 +59,8 @@ struct Status {
     is_commit_overdue: bool,
     /// The writer's last commit failed.
     has_commit_failed: bool,
+    /// See [`Failover::set_contested`].
+    is_contested: bool,
 }
 
 #[derive(Clone, PartialEq)]
@@ -97,6 +101,7 @@ impl Primary {
             is_silent: false,
             is_commit_overdue: false,
             has_commit_failed: false,
+            is_contested: false,
         };
         let primary = Arc::new(Primary {
             status: watch::Sender::new(status),
@@ -105,6 +110,7 @@ impl Primary {
             lineage: watch::Sender::new(state.lineage),
             generation: watch::Sender::new(state.lineage.generation),
             clock: Mutex::new((0, Instant::now())),
+            last_host: Mutex::default(),
             selecting: tokio::sync::Mutex::new(vec![None; options.hosts.len()]),
             stalls: Stalls::default(),
             poll_now: Notify::new(),
@@ -193,13 +199,20 @@ impl Primary {
         Ok(())
     }
 
+    pub fn record_probe(&self, commit: Commit) {
+        self.commits.lock().record_probe(commit);
+    }
+
     /// A connection was lost, and the target may be too.
     pub fn report_lost_connection(&self) {
         self.poll_now.notify_waiters();
     }
 
-    /// Fails if there is no target, or if it is read-only.
+    /// Fails if there is no target, or if it is read-only or contested.
     pub async fn check_writable(&self) -> Result<(), StoreError> {
+        if self.status.borrow().is_contested {
+            return Err(self.contested());
+        }
         match self.target().await?.is_read_only {
             true => Err(connect::read_only(&self.options.named)),
             false => Ok(()),
@@ -277,6 +290,14 @@ impl Primary {
         });
     }
 
+    fn contested(&self) -> StoreError {
+        StoreError::Unavailable(format!(
+            "{} may be a copy: other nodes are still connected to its original. If this lasts, correct the URL and \
+             delete database.json in this node's data directory",
+            self.options.named.place
+        ))
+    }
+
     fn changed_primary(&self) -> StoreError {
         StoreError::Unavailable(format!("{} is failing over or restarting", self.options.named.place))
     }
@@ -300,6 +321,17 @@ impl Failover for Primary {
             self.poll_now.notify_waiters();
             true
         });
+    }
+
+    fn is_connected(&self) -> bool {
+        self.current_target().is_some()
+    }
+
+    fn set_contested(&self, is_contested: bool) {
+        if is_contested && !self.status.borrow().is_contested {
+            tracing::warn!(error = %self.contested(), "refused a database host");
+        }
+        self.update(|status| status.is_contested = is_contested);
     }
 
     fn generation(&self) -> watch::Receiver<u64> {

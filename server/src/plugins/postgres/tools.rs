@@ -88,7 +88,15 @@ pub async fn finish(options: &Options) -> Result<(), StoreError> {
 
 /// Makes the nodes use this database, whichever they used before.
 pub async fn accept(options: &Options) -> Result<Accepted, StoreError> {
-    let mut session = connect::find_primary(options).await.map_err(Opening::error)?;
+    let mut others = connect::find_primaries(options).await.map_err(Opening::error)?;
+    let mut session = others.remove(0);
+    if let Some(other) = others.iter().find(|other| other.server != session.server) {
+        return Err(StoreError::Conflict(format!(
+            "both {} and {} are writable primaries: shut down the one that the nodes must not use",
+            options.address(session.host),
+            options.address(other.host)
+        )));
+    }
     let server = session.server.ok_or_else(|| connect::read_only(&options.named))?;
     session.connection = schema::migrate(session.connection, &options.named).await.map_err(Opening::error)?;
     // The file only guards against a clock that is far behind, and the command may run on any machine.

@@ -259,7 +259,13 @@ impl Writer {
         let saving = batch.save(&mut connection, commit, &options.node, guard);
         let saved = primary.supervise(backend, options.statement_limit, saving).await;
         // A probe acknowledges nothing, so that its loss is no rollback.
-        let record = || if batch.is_empty() { Ok(()) } else { primary.record_commit(backend, commit) };
+        let record = || {
+            if batch.is_empty() {
+                primary.record_probe(commit);
+                return Ok(());
+            }
+            primary.record_commit(backend, commit)
+        };
         let error = match saved.and_then(|saved| record().map(|()| saved)) {
             Ok(saved) => {
                 self.connection = Some((connection, backend));

@@ -70,12 +70,26 @@ impl Held {
         }
     }
 
+    /// Takes the stanzas that a service has delivered already, as far as their sessions can count them in order. Their
+    /// clients would send them a second time otherwise.
+    fn take_delivered(&mut self) -> Vec<Pending> {
+        let mut blocked = HashSet::default();
+        let is_countable = |pending: &mut Pending| {
+            let Some(session) = pending.routed.session() else { return false };
+            if !matches!(pending.behind, super::AfterSave::Copy) {
+                blocked.insert(session.id);
+            }
+            !blocked.contains(&session.id)
+        };
+        self.stanzas.extract_if(.., is_countable).collect()
+    }
+
     /// Acts on the outcome. Returns the stanzas that still have to pass through a commit, in their order.
     ///
     /// Unsaved stanzas of clients and operators are not among them: their senders may have sent them again elsewhere.
     pub async fn resolve(mut self, outcome: Outcome, router: &Arc<Router>) -> Vec<Pending> {
         match outcome {
-            Outcome::Aborted => {}
+            Outcome::Aborted => router.decide_batch(&mut self.take_delivered(), Vec::new()),
             Outcome::Committed(ids) => {
                 let committed = self.stanzas.iter_mut().filter(|pending| pending.needs_save()).zip(ids);
                 let checks = committed.map(|(pending, id)| {

@@ -4,7 +4,8 @@ use serde::{Deserialize, Serialize};
 use sqlx::Connection;
 use sqlx::postgres::PgConnection;
 
-use crate::plugins::postgres::connect::{Server, Session};
+use super::State;
+use crate::plugins::postgres::connect::{self, Opening, Server, Session};
 use crate::plugins::postgres::writer::now;
 use crate::plugins::postgres::{Options, schema};
 use crate::storage::{Lineage, Millis, Mismatch, StoreError};
@@ -15,7 +16,9 @@ pub const LINEAGE: u32 = 15;
 const RECORDED_FOR: Millis = 6 * 24 * 60 * 60 * 1000;
 
 const INSPECT: &str = "SELECT accepted, generation, coalesce(instance = meerkat_instance($1), false),
-        EXISTS (SELECT FROM unnest($2::bigint[], $3::integer[], $4::bigint[]) AS own (boot, slot, number)
+        ARRAY (SELECT own.is_acknowledged
+            FROM unnest($2::bigint[], $3::integer[], $4::bigint[], $5::boolean[])
+                AS own (boot, slot, number, is_acknowledged)
             WHERE NOT EXISTS (SELECT FROM committed AS c
                 WHERE c.boot = own.boot AND c.slot = own.slot AND c.number >= own.number)),
         current_setting('transaction_read_only')::boolean, (extract(epoch FROM clock_timestamp()) * 1000)::bigint
@@ -30,17 +33,27 @@ pub struct Commit {
     pub number: i64,
 }
 
-/// The last save and the last other write that this node acknowledged, each with its time. A replica applies commits in
-/// their order, so that it has lost one of these if it has lost any.
+/// This node's last commits, each with its time. A replica applies commits in their order, so that it has lost one of
+/// these if it has lost any.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct LastCommits([Option<(Commit, Millis)>; 2]);
+#[serde(transparent)]
+pub struct LastCommits {
+    /// The last save and the last other write.
+    acknowledged: [Option<(Commit, Millis)>; 2],
+    /// Its loss is no rollback, but lets an idle node recognise an outdated copy.
+    #[serde(skip)]
+    probe: Option<(Commit, Millis)>,
+}
 
 /// The state of a primary at one moment.
 pub struct Inspection {
     pub lineage: Lineage,
     /// The generation belongs to this run of this server. Otherwise a new one must start before anything is written.
     pub is_adopted: bool,
+    /// It lacks a commit that this node acknowledged.
     pub has_lost_commits: bool,
+    /// It lacks any commit of this node, be it only a probe.
+    is_behind: bool,
     pub is_read_only: bool,
     /// Milliseconds since 1970.
     pub time: i64,
@@ -48,7 +61,11 @@ pub struct Inspection {
 
 impl LastCommits {
     pub fn record(&mut self, commit: Commit) {
-        self.0[usize::from(commit.slot != 0)] = Some((commit, now()));
+        self.acknowledged[usize::from(commit.slot != 0)] = Some((commit, now()));
+    }
+
+    pub fn record_probe(&mut self, commit: Commit) {
+        self.probe = Some((commit, now()));
     }
 }
 
@@ -57,38 +74,73 @@ pub async fn inspect(
     server: Server,
     commits: LastCommits,
 ) -> Result<Inspection, sqlx::Error> {
-    let recent = commits.0.into_iter().flatten().filter(|(_, time)| time + RECORDED_FOR > now());
-    let (boots, (slots, numbers)): (Vec<i64>, (Vec<i32>, Vec<i64>)) =
-        recent.map(|(commit, _)| (commit.boot, (commit.slot, commit.number))).unzip();
-    let query = sqlx::query_as(INSPECT).bind(server.name()).bind(boots).bind(slots).bind(numbers);
-    let (accepted, generation, is_adopted, has_lost_commits, is_read_only, time): (i64, i64, _, _, _, _) =
+    let [save, write] = commits.acknowledged;
+    let (mut boots, mut slots, mut numbers, mut acknowledged) = (vec![], vec![], vec![], vec![]);
+    for (last, is_acknowledged) in [(save, true), (write, true), (commits.probe, false)] {
+        let Some((commit, _)) = last.filter(|(_, time)| time + RECORDED_FOR > now()) else { continue };
+        boots.push(commit.boot);
+        slots.push(commit.slot);
+        numbers.push(commit.number);
+        acknowledged.push(is_acknowledged);
+    }
+    let query = sqlx::query_as(INSPECT).bind(server.name());
+    let query = query.bind(boots).bind(slots).bind(numbers).bind(acknowledged);
+    let (accepted, generation, is_adopted, missing, is_read_only, time): (i64, i64, _, Vec<bool>, _, _) =
         query.fetch_one(connection).await?;
-    let lineage = Lineage { accepted: accepted as u64, generation: generation as u64, ..lineage_of(server) };
-    Ok(Inspection { lineage, is_adopted, has_lost_commits, is_read_only, time })
+    Ok(Inspection {
+        lineage: Lineage { accepted: accepted as u64, generation: generation as u64, ..lineage_of(server) },
+        is_adopted,
+        has_lost_commits: missing.contains(&true),
+        is_behind: !missing.is_empty(),
+        is_read_only,
+        time,
+    })
 }
 
-/// Checks a primary of any schema version against the lineage that this node knows. The inner error is the refusal.
-pub async fn verify(
+/// The first writable primary, of any schema version, that continues what this node knows. The inner error is the refusal
+/// of the first one.
+pub async fn find_acceptable(
+    options: &Options,
+    state: &State,
+) -> Result<Result<Session, StoreError>, Opening> {
+    let mut refused = None;
+    for mut session in connect::find_primaries(options).await? {
+        let verified = connect::within(options.statement_limit, verify(&mut session, options, state)).await;
+        match verified.map_err(|error| Opening::of(error, &options.named))? {
+            Ok(()) => return Ok(Ok(session)),
+            Err(mismatch) => _ = refused.get_or_insert_with(|| refusal(options, session.host, mismatch)),
+        }
+    }
+    Ok(Err(refused.unwrap_or_else(|| connect::read_only(&options.named))))
+}
+
+async fn verify(
     session: &mut Session,
     options: &Options,
-    known: &Lineage,
-) -> Result<Result<(), StoreError>, sqlx::Error> {
+    state: &State,
+) -> Result<Result<(), Mismatch>, sqlx::Error> {
+    let known = &state.lineage;
     let Some(server) = session.server.filter(|_| *known != Lineage::default()) else { return Ok(Ok(())) };
-    let verified = match schema::look(&mut session.connection).await?.prepared {
-        ..LINEAGE => continues(lineage_of(server), known),
-        _ => inspect(&mut session.connection, server, LastCommits::default()).await?.continues(known),
-    };
-    Ok(verified.map_err(|mismatch| refusal(options, session.host, mismatch)))
+    if schema::look(&mut session.connection).await?.prepared < LINEAGE {
+        return Ok(lineage_of(server).continues(known));
+    }
+    let found = inspect(&mut session.connection, server, state.commits).await?;
+    Ok(found.continues(known, options.hosts.len() == 1))
 }
 
 impl Inspection {
-    pub fn continues(&self, known: &Lineage) -> Result<(), Mismatch> {
-        continues(self.lineage, known)
+    /// `is_same_host`: this node has last used the host that was inspected. There a database may have been restored in
+    /// place. On another host, only a promotion explains missing commits, and it starts a new timeline.
+    pub fn continues(&self, known: &Lineage, is_same_host: bool) -> Result<(), Mismatch> {
+        if *known == Lineage::default() {
+            return Ok(());
+        }
+        let is_unpromoted = self.lineage == *known && known.timeline != 0;
+        if self.is_behind && is_unpromoted && !self.is_adopted && !is_same_host {
+            return Err(Mismatch::OldGeneration);
+        }
+        self.lineage.continues(known)
     }
-}
-
-fn continues(found: Lineage, known: &Lineage) -> Result<(), Mismatch> {
-    if *known == Lineage::default() { Ok(()) } else { found.continues(known) }
 }
 
 /// Starts a generation above `known` unless another node has, and returns the current one.

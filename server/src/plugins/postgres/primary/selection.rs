@@ -66,7 +66,7 @@ impl Primary {
             return Ok(());
         };
         let known = *self.lineage.borrow();
-        if let Err(mismatch) = found.continues(&known) {
+        if let Err(mismatch) = found.continues(&known, self.was_last_target(host)) {
             self.record_rejection(&mut rejections, host, Rejection::Refused(mismatch));
             return Ok(());
         }
@@ -108,7 +108,7 @@ impl Primary {
     ) -> Result<Result<(), Mismatch>, sqlx::Error> {
         let (known, commits, sent) = (*self.lineage.borrow(), *self.commits.lock(), Instant::now());
         let found = history::inspect(&mut session.connection, server, commits).await?;
-        if let Err(mismatch) = found.continues(&known) {
+        if let Err(mismatch) = found.continues(&known, self.was_last_target(session.host)) {
             return Ok(Err(mismatch));
         }
         let (address, mut generation) = (self.options.address(session.host), found.lineage.generation);
@@ -137,6 +137,7 @@ impl Primary {
                 return false;
             }
             *self.clock.lock() = (found.time, sent);
+            *self.last_host.lock() = Some(session.host);
             let target =
                 Target { host: session.host, server, is_read_only: found.is_read_only, epoch: self.epoch() };
             self.update(|status| status.target = TargetState::Up(target));
@@ -205,6 +206,10 @@ impl Primary {
 
     pub(super) fn is_target(&self, host: usize) -> bool {
         self.current_target().is_some_and(|target| target.host == host)
+    }
+
+    fn was_last_target(&self, host: usize) -> bool {
+        self.options.hosts.len() == 1 || *self.last_host.lock() == Some(host)
     }
 
     fn error_of(&self, host: usize, rejection: &Rejection) -> StoreError {
