@@ -6,21 +6,32 @@ use crate::storage::Finding;
 
 const CHECK: &str = "replication";
 
-/// Without the role `pg_monitor` a user sees that a standby is connected, but not its state. Amazon RDS and Aurora define
-/// settings with the prefix `rds.`.
+/// Amazon RDS and Aurora define settings with the prefix `rds.`.
 const SETTINGS: &str =
     "SELECT current_setting('synchronous_standby_names'), current_setting('synchronous_commit'),
-    (SELECT count(*) FROM pg_stat_replication
+    ARRAY (SELECT coalesce(application_name, '') FROM pg_stat_replication
         WHERE current_setting('synchronous_standby_names') = '' OR coalesce(sync_state IN ('sync', 'quorum'), true)),
     EXISTS (SELECT FROM pg_settings WHERE name LIKE 'rds.%')";
 
 pub async fn examine(connection: &mut PgConnection) -> Result<Finding, sqlx::Error> {
-    let (names, commit, standbys, is_rds): (String, String, i64, bool) =
+    let (names, commit, connected, is_rds): (String, String, Vec<String>, bool) =
         sqlx::query_as(SETTINGS).fetch_one(connection).await?;
+    let standbys = if names.is_empty() { connected.len() } else { synchronous_standbys(&names, &connected) };
     Ok(finding(&names, &commit, standbys, is_rds))
 }
 
-fn finding(names: &str, commit: &str, standbys: i64, is_rds: bool) -> Finding {
+/// How many of the connected standbys `synchronous_standby_names` lists, or 0 if they are fewer than it requires. Without
+/// the role `pg_monitor` a user sees a standby's name, but not its state.
+fn synchronous_standbys(setting: &str, connected: &[String]) -> usize {
+    let (method, list) = setting.split_once('(').unwrap_or(("", setting));
+    let required = method.split_whitespace().find_map(|word| word.parse().ok()).unwrap_or(1);
+    let names = || list.split([',', ')']).map(|name| name.trim().trim_matches('"'));
+    let is_listed = |standby: &&String| names().any(|name| name == "*" || name.eq_ignore_ascii_case(standby));
+    let listed = connected.iter().filter(is_listed).count();
+    if listed >= required { listed } else { 0 }
+}
+
+fn finding(names: &str, commit: &str, standbys: usize, is_rds: bool) -> Finding {
     const LOSS: &str = "a failover loses the acknowledged messages that the standby has not received";
     let settings = format!("synchronous_standby_names = '{names}', synchronous_commit = {commit}");
     match (names.is_empty(), standbys) {
@@ -31,7 +42,9 @@ fn finding(names: &str, commit: &str, standbys: i64, is_rds: bool) -> Finding {
         ),
         (false, 0) => Finding::failed(
             CHECK,
-            format!("synchronous ({settings}), but no synchronous standby is connected: every commit waits"),
+            format!(
+                "synchronous ({settings}), but too few of these standbys are connected: every commit waits"
+            ),
             "start a standby, or clear synchronous_standby_names",
         ),
         (false, _) => Finding::ok(
@@ -58,6 +71,22 @@ fn finding(names: &str, commit: &str, standbys: i64, is_rds: bool) -> Finding {
 mod tests {
     use super::*;
     use crate::storage::Level;
+
+    #[test]
+    fn only_listed_standbys_in_the_required_number_are_synchronous() {
+        let connected = ["db2".to_owned(), "pg-3".to_owned()];
+        for (setting, expected) in [
+            ("db1", 0),
+            ("DB2", 1),
+            ("\"pg-3\"", 1),
+            ("*", 2),
+            ("2 (db1, db2)", 0),
+            ("FIRST 2 (db2,\"pg-3\")", 2),
+            ("ANY 1 (\"db1\",\"db2\")", 1),
+        ] {
+            assert_eq!(synchronous_standbys(setting, &connected), expected, "{setting}");
+        }
+    }
 
     #[test]
     fn each_mode_is_named_with_its_risk() {
