@@ -95,7 +95,8 @@ pub async fn execute(all: &[&dyn Commands], iq: &Iq<'_>, router: &Arc<Router>) -
             .child(Element::new("complete", ns::COMMANDS));
         return Ok(Some(answer.attr("status", "executing").child(actions).child(form)));
     }
-    let results = commands.execute(node, submitted.unwrap_or(Submitted(&iq.query)), iq, router).await?;
+    let form = submitted.unwrap_or(Submitted(&iq.query)).normalized()?;
+    let results = commands.execute(node, Submitted(&form), iq, router).await?;
     Ok(Some(answer.attr("status", "completed").children(results)))
 }
 

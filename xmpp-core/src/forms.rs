@@ -1,5 +1,6 @@
 //! Data forms (XEP-0004) with a `FORM_TYPE` (XEP-0068).
 
+use std::collections::HashMap;
 use std::str::FromStr;
 
 use crate::{Element, StanzaError, ns};
@@ -46,28 +47,53 @@ pub fn parse_boolean(text: &str) -> Option<bool> {
 }
 
 /// A form that was filled in. An error names its field.
+///
+/// Elements are matched by local name, because XML libraries write `xmlns=''` on children that were created without a
+/// namespace. Skipping such a value would read the field as empty, which turns a switch off.
 #[derive(Clone, Copy)]
 pub struct Submitted<'a>(pub &'a Element);
 
 impl<'a> Submitted<'a> {
     pub fn within(parent: &'a Element) -> Option<Submitted<'a>> {
-        parent.find("x", ns::DATA_FORMS).map(Submitted)
+        let is_form = |x: &&Element| {
+            x.name() == "x" && (["", parent.ns()].contains(&x.ns()) || x.attribute("type") == Some("submit"))
+        };
+        parent.find("x", ns::DATA_FORMS).or_else(|| parent.elements().find(is_form)).map(Submitted)
+    }
+
+    /// Returns the form with each field once and all elements in the data forms namespace.
+    ///
+    /// Fails with `bad-request` if a field is malformed, is nested in another element, or is repeated with other values
+    /// (XEP-0004 section 3.2).
+    pub fn normalized(self) -> Result<Element, StanzaError> {
+        let mut form = Element::new("x", ns::DATA_FORMS).attr_opt("type", self.0.attribute("type"));
+        let mut seen = HashMap::new();
+        for field in self.0.elements() {
+            let Some(var) = field.attribute("var") else {
+                match field.elements().find_map(|nested| nested.attribute("var")) {
+                    Some(var) => return Err(unreadable(var)),
+                    None => continue,
+                }
+            };
+            let values = values_of(field).ok_or_else(|| unreadable(var))?;
+            match seen.insert(var, values.clone()) {
+                Some(earlier) if earlier != values => return Err(unreadable(var)),
+                Some(_) => {}
+                None => form.push(
+                    Element::new("field", ns::DATA_FORMS).attr("var", var).children(values.iter().map(value)),
+                ),
+            }
+        }
+        Ok(form)
     }
 
     pub fn is_cancelled(self) -> bool {
         self.0.attribute("type") == Some("cancel")
     }
 
-    /// `None`: the form has no such field.
+    /// `None`: the form has no such field, or the field is malformed. Call [`Submitted::normalized`] first to reject those.
     pub fn values(self, var: &str) -> Option<Vec<String>> {
-        let field = self.0.elements().find(|field| field.attribute("var") == Some(var))?;
-        Some(
-            field
-                .elements()
-                .filter(|value| value.is("value", ns::DATA_FORMS))
-                .map(Element::content)
-                .collect(),
-        )
+        self.checked_values(var).ok().flatten()
     }
 
     /// The values of a field, a line each.
@@ -76,7 +102,8 @@ impl<'a> Submitted<'a> {
     }
 
     pub fn boolean(self, var: &str) -> Result<Option<bool>, StanzaError> {
-        self.text(var).map(|text| parse_boolean(&text).ok_or_else(|| unreadable(var))).transpose()
+        let text = self.checked_values(var)?.map(|values| values.join("\n"));
+        text.map(|text| parse_boolean(&text).ok_or_else(|| unreadable(var))).transpose()
     }
 
     pub fn parse<T: FromStr>(self, var: &str) -> Result<Option<T>, StanzaError> {
@@ -85,13 +112,38 @@ impl<'a> Submitted<'a> {
 
     /// An empty field counts as absent.
     pub fn read<T>(self, var: &str, read: impl FnOnce(&str) -> Option<T>) -> Result<Option<T>, StanzaError> {
-        let text = self.text(var).filter(|text| !text.trim().is_empty());
+        let text = self.checked_values(var)?.map(|values| values.join("\n"));
+        let text = text.filter(|text| !text.trim().is_empty());
         text.map(|text| read(text.trim()).ok_or_else(|| unreadable(var))).transpose()
     }
 
     pub fn require<T>(self, var: &str, read: impl FnOnce(&str) -> Option<T>) -> Result<T, StanzaError> {
         self.read(var, read)?.ok_or_else(|| StanzaError::bad_request().with_text(format!("{var} is missing")))
     }
+
+    fn checked_values(self, var: &str) -> Result<Option<Vec<String>>, StanzaError> {
+        let mut fields = self.0.elements().filter(|field| field.attribute("var") == Some(var)).map(values_of);
+        match fields.next() {
+            None => Ok(None),
+            Some(Some(first)) if fields.all(|other| other.as_ref() == Some(&first)) => Ok(Some(first)),
+            Some(_) => Err(unreadable(var)),
+        }
+    }
+}
+
+/// `None`: the field has content that cannot be read as values.
+fn values_of(field: &Element) -> Option<Vec<String>> {
+    let values: Vec<_> = field.elements().filter(|child| child.name() == "value").collect();
+    if !values.is_empty() {
+        let text = |value: &Element| value.elements().next().is_none().then(|| value.content());
+        return values.into_iter().map(text).collect();
+    }
+    // Clients echo the rest of the field that they were sent, including extensions such as XEP-0122.
+    let is_echoed = |child: &Element| {
+        matches!(child.name(), "desc" | "required" | "option")
+            || !["", ns::DATA_FORMS, field.ns()].contains(&child.ns())
+    };
+    (field.content().trim().is_empty() && field.elements().all(is_echoed)).then(Vec::new)
 }
 
 pub fn unreadable(var: &str) -> StanzaError {

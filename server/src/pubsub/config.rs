@@ -211,7 +211,8 @@ impl NodeConfig {
         is_personal: bool,
         limits: &Limits,
     ) -> Result<NodeConfig, StanzaError> {
-        let fields = parent.and_then(Submitted::within).into_iter().flat_map(|form| form.0.elements());
+        let form = parent.and_then(Submitted::within).map(Submitted::normalized).transpose()?;
+        let fields = form.iter().flat_map(Element::elements);
         for (var, element) in fields
             .filter_map(|field| Some((field.attribute("var").filter(|var| *var != "FORM_TYPE")?, field)))
         {
