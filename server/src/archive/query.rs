@@ -1,6 +1,6 @@
 //! What a client asks its archive for: a form (XEP-0313 section 4.1) and a page (XEP-0059).
 
-use xmpp_core::forms::unreadable;
+use xmpp_core::forms::{Submitted, unreadable};
 use xmpp_core::{BareJid, Element, Jid, StanzaError, date, ns};
 
 use super::Source;
@@ -81,8 +81,8 @@ impl Reader<'_> {
             flipped: query.find("flip-page", ns::MAM).is_some(),
             ..Query::default()
         };
-        if let Some(form) = query.find("x", ns::DATA_FORMS) {
-            self.read_form(form, &mut read)?;
+        if let Some(form) = Submitted::within(query) {
+            self.read_form(&form.normalized()?, &mut read)?;
         }
         if let Some(set) = query.find("set", ns::RSM) {
             self.read_page(set, &mut read)?;

@@ -247,8 +247,8 @@ impl Request {
             return if alone { Ok(Request::Remove) } else { Err(StanzaError::bad_request()) };
         }
         // Section 4: the form goes before the fields.
-        if let Some(form) = query.find("x", ns::DATA_FORMS) {
-            return form::read(form);
+        if let Some(form) = xmpp_core::forms::Submitted::within(query) {
+            return form::read(&form.normalized()?);
         }
         let text = |name| query.find(name, ns::REGISTER).map(Element::content);
         Ok(Request::account(text("username"), text("password")))

@@ -135,6 +135,7 @@ impl RoomConfig {
 
     /// Fields that are absent stay as they are, and unknown ones are ignored (XEP-0004 sections 3.2 and 3.5).
     pub fn changed_by(mut self, form: Submitted) -> Result<RoomConfig, StanzaError> {
+        form.normalized()?;
         if form.text("FORM_TYPE").is_some_and(|form_type| form_type != FORM_TYPE) {
             return Err(StanzaError::bad_request().with_text(format!("the form's FORM_TYPE is {FORM_TYPE}")));
         }
