@@ -9,7 +9,7 @@ from wire import FEATURES, SM, Wire
 
 SASL2, FAST = "xmlns='urn:xmpp:sasl:2'", "xmlns='urn:xmpp:fast:0'"
 BIND = f"<bind xmlns='urn:xmpp:bind:0'><tag>app</tag><enable {SM} resume='true'/><enable xmlns='urn:xmpp:carbons:2'/></bind>"
-ANSWERED = f"{FEATURES}|</failure>|</challenge>|</continue>|</task-data>|<resumed.*?</success>"
+ANSWERED = f"{FEATURES}|</failure>|</stream:error>|</challenge>|</continue>|</task-data>|<resumed.*?</success>"
 
 
 def encode(data):
@@ -71,7 +71,8 @@ class Device:
         channel = channel or self.end_point * mechanism.endswith("ENDP")
         proof = self.user.encode() + b"\0" + hmac.digest(key, b"Initiator" + channel, "sha256")
         answer = await self.say(self.request(mechanism, proof, f"{inline}<fast {FAST} {fast}/>"))
-        assert "<failure" in answer or encode(hmac.digest(key, b"Responder" + channel, "sha256")) in answer, answer
+        is_refused = "<failure" in answer or "<stream:error" in answer
+        assert is_refused or encode(hmac.digest(key, b"Responder" + channel, "sha256")) in answer, answer
         return answer
 
     async def by_scram(self, bits, flag="n", inline=BIND):
@@ -79,7 +80,7 @@ class Device:
         await self.connect()
         is_bound, hash, first = flag.startswith("p="), f"sha{bits}", f"n={self.user},r=nonce"
         answer = await self.say(self.request(f"SCRAM-SHA-{bits}{'-PLUS' * is_bound}", f"{flag},,{first}", inline))
-        if "<failure" in answer:
+        if "<challenge" not in answer:
             return answer
         theirs = base64.b64decode(text_of("challenge", answer)).decode()
         self.challenge = dict(part.split("=", 1) for part in theirs.split(","))

@@ -181,8 +181,8 @@ words! {
 settings! {
     /// How clients prove who they are.
     pub struct Auth {
-        /// The SASL mechanisms that are offered, best first. "-PLUS" is offered on TLS 1.3, "PLAIN" under
-        /// TLS. Of a password that is set, what those need is kept that are offered then.
+        /// The SASL mechanisms that are offered, best first. "-PLUS" needs TLS 1.3, or TLS 1.2 with SASL2; "PLAIN" needs
+        /// TLS. Setting a password stores credentials only for the mechanisms enabled at that time.
         new mechanisms: Vec<Mechanism> = Mechanism::ALL.to_vec();
         /// Whether SCRAM tells clients what was offered, so that they notice who took something away (XEP-0474).
         /// Some old ones fail on it, as older Converse.js does.

@@ -3,6 +3,7 @@ import base64
 import hashlib
 import hmac
 import re
+import ssl
 import statistics
 import time
 
@@ -11,7 +12,7 @@ from checks import long, short
 from clients import client
 from devices import BIND, FAST, SASL2, Device, attribute, device, encode, has, text_of
 from servers import Meerkat, meerkats
-from wire import SM, chat
+from wire import FEATURES, SASL, SM, TLS, Wire, chat, context, header
 
 EXPIRED, CAM = "<credentials-expired", "xmlns='urn:xmpp:cam:0'"
 
@@ -61,6 +62,62 @@ async def scram_shows_a_downgrade_and_gains_keys():
     seen = "\x1f".join("\x1e".join(sorted(names)) for names in (offered, bindings))
     assert phone.challenge["h"] == encode(hashlib.sha256(seen.encode()).digest())
     has(await phone.by_scram(256, "y"), "<failure")
+
+
+class Tls12Device(Device):
+    async def connect(self, node=None):
+        self.wire, tls = await Wire.open(self.server.address, 5222), context(ssl.PROTOCOL_TLS_CLIENT)
+        tls.maximum_version, head = ssl.TLSVersion.TLSv1_2, header("client", to=self.server.domain)
+        await self.wire.ask(head, FEATURES)
+        await self.wire.ask(f"<starttls {TLS}/>", "<proceed[^>]*>")
+        await self.wire.writer.start_tls(tls, server_hostname=self.server.domain)
+        self.wire.features = await self.wire.ask(head, FEATURES)
+        self.end_point = hashlib.sha256(self.wire.writer.get_extra_info("ssl_object").getpeercert(True)).digest()
+
+
+def mechanisms_in(feature, features):
+    return sorted(re.findall("<mechanism>(.*?)<", re.search(f"<{feature}.*?(<inline|</mechanisms)", features)[0]))
+
+
+@short
+async def sasl2_binds_the_channel_on_tls_1_2():
+    server = await Meerkat().start()
+    phone = Tls12Device(server, (await device(server)).user, "ENDP")
+    has(await phone.by_scram(256, "p=tls-server-end-point"), "<bound")
+    assert re.findall("<channel-binding type='(.*?)'", phone.wire.features) == ["tls-server-end-point"]
+    has(await phone.by_scram(256, "y"), "<not-authorized")
+    has(await phone.by_password(), "<token")
+    has(await phone.by_token(), "<bound")
+
+    # Clients without SASL2 would choose tls-unique, so they see no -PLUS and may say that they could have bound.
+    await phone.connect()
+    offered = mechanisms_in("mechanisms", phone.wire.features)
+    assert not any(name.endswith("-PLUS") for name in offered), offered
+    first = encode(f"y,,n={phone.user},r=nonce")
+    answer = await phone.wire.ask(f"<auth {SASL} mechanism='SCRAM-SHA-256'>{first}</auth>", "</challenge>")
+    seen = "\x1e".join(offered) + "\x1ftls-server-end-point"
+    has(base64.b64decode(text_of("challenge", answer)).decode(), f"h={encode(hashlib.sha256(seen.encode()).digest())}")
+
+
+@short
+async def an_offer_without_channel_binding_is_confirmed_for_monal():
+    server = await Meerkat('auth.mechanisms = ["SCRAM-SHA-256", "SCRAM-SHA-1", "PLAIN"]').start()
+    phone = await device(server)
+    has(await phone.by_scram(256), "<bound")
+    seen = ",".join(mechanisms_in("authentication", phone.wire.features))
+    assert phone.challenge["d"] == encode(hashlib.sha256(seen.encode()).digest())
+
+
+@short
+async def a_temporary_failure_ends_a_sasl2_stream():
+    server = await Meerkat("auth.failed_logins_per_account = 1").start()
+    phone = await device(server)
+    has(await phone.by_password("wrong"), "<not-authorized")
+    for answer in (await phone.by_scram(256), await phone.by_password()):
+        assert "<resource-constraint" in answer and "<failure" not in answer, answer
+    await phone.connect()
+    plain = encode(f"\0{phone.user}\0secret")
+    await phone.wire.ask(f"<auth {SASL} mechanism='PLAIN'>{plain}</auth>", "<temporary-auth-failure")
 
 
 @short

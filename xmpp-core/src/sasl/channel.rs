@@ -62,6 +62,15 @@ impl TlsInfo {
         }
     }
 
+    /// Like [`TlsInfo::binding`], for SASL2. Its clients choose among the announced types (XEP-0440), so
+    /// `tls-server-end-point` is usable on TLS 1.2 too.
+    pub(crate) fn sasl2_binding(&self, binding: BindingType) -> Option<&[u8]> {
+        match binding {
+            BindingType::TlsExporter => self.binding(binding),
+            BindingType::TlsServerEndPoint => self.server_end_point.as_deref(),
+        }
+    }
+
     pub fn bindings(&self) -> Vec<BindingType> {
         BindingType::ALL.into_iter().filter(|binding| self.binding(*binding).is_some()).collect()
     }

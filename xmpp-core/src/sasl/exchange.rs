@@ -19,6 +19,8 @@ const NONCE_BYTES: usize = 24;
 
 /// Two names of 1023 bytes with each byte escaped, and room for a nonce: no message needs more.
 pub(crate) const MAX_MESSAGE_BYTES: usize = 8_192;
+/// The password may be a JWT: one from Microsoft Entra with 200 groups has about 11 kB.
+pub(crate) const MAX_PLAIN_BYTES: usize = 32_768;
 
 /// What is to be done next.
 #[derive(Debug)]
@@ -82,7 +84,8 @@ impl Exchange {
     /// Takes a message of the client: the initial response, or the answer to a challenge. `offer` is
     /// what this stream announced.
     pub fn respond(&mut self, message: &[u8], offer: &Offer) -> Step {
-        if message.len() > MAX_MESSAGE_BYTES {
+        let limit = if self.mechanism == Mechanism::Plain { MAX_PLAIN_BYTES } else { MAX_MESSAGE_BYTES };
+        if message.len() > limit {
             self.state = State::Over;
             return Step::Failed(AuthError::Malformed);
         }

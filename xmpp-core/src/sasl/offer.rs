@@ -1,6 +1,8 @@
 //! Which mechanisms a stream offers: what is configured, what the domain's credentials can answer,
 //! and what the channel allows, all three.
 
+use std::borrow::Cow;
+
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;
 
@@ -40,12 +42,31 @@ pub struct Offer {
     is_protected: bool,
     tls_version: Option<&'static str>,
     has_tokens: bool,
+    /// SASL2 is offered beside the SASL of RFC 6120.
+    has_sasl2: bool,
+    /// The `-PLUS` mechanisms are offered under SASL2 only.
+    plus_needs_sasl2: bool,
 }
 
 impl Offer {
     /// `configured` is in order of preference; the offer keeps the order.
     pub fn new(configured: &[Mechanism], credentials: &Credentials, channel: Channel<'_>) -> Offer {
-        let bindings = channel.tls.map(TlsInfo::bindings).unwrap_or_default();
+        Offer::for_stream(configured, credentials, channel, false)
+    }
+
+    /// With `has_sasl2` this is the offer under SASL2; [`Offer::for_profile`] derives the other one.
+    pub(crate) fn for_stream(
+        configured: &[Mechanism],
+        credentials: &Credentials,
+        channel: Channel<'_>,
+        has_sasl2: bool,
+    ) -> Offer {
+        let with_data = |binding| {
+            let tls = channel.tls?;
+            let data = if has_sasl2 { tls.sasl2_binding(binding) } else { tls.binding(binding) };
+            Some((binding, data?.to_vec()))
+        };
+        let bindings: Vec<_> = BindingType::ALL.into_iter().filter_map(with_data).collect();
         let plain_allowed = channel.tls.is_some() || channel.plain_without_tls;
         let mut offer = Offer {
             mechanisms: Vec::new(),
@@ -54,6 +75,8 @@ impl Offer {
             is_protected: true,
             tls_version: channel.tls.and_then(TlsInfo::version),
             has_tokens: false,
+            has_sasl2,
+            plus_needs_sasl2: has_sasl2 && channel.tls.is_some_and(|tls| !tls.version_1_3),
         };
         for mechanism in [Mechanism::Anonymous, Mechanism::OAuthBearer]
             .iter()
@@ -74,9 +97,17 @@ impl Offer {
         }
         // A client that sees bindings without a mechanism to use them must take it for an attack
         // (XEP-0440 section 3), so they are announced together or not at all.
-        if let Some(tls) = channel.tls.filter(|_| offer.has_plus()) {
-            let with_data = |binding| tls.binding(binding).map(|data| (binding, data.to_vec()));
-            offer.bindings = bindings.into_iter().filter_map(with_data).collect();
+        if offer.has_plus() {
+            offer.bindings = bindings;
+        }
+        offer
+    }
+
+    /// The offer under SASL2, or under the SASL of RFC 6120. The binding types are one stream feature for both.
+    pub(crate) fn for_profile(&self, is_sasl2: bool) -> Cow<'_, Offer> {
+        let mut offer = Cow::Borrowed(self);
+        if self.plus_needs_sasl2 && !is_sasl2 {
+            offer.to_mut().mechanisms.retain(|mechanism| !mechanism.is_plus());
         }
         offer
     }
@@ -92,6 +123,8 @@ impl Offer {
             is_protected: true,
             tls_version: None,
             has_tokens: false,
+            has_sasl2: false,
+            plus_needs_sasl2: false,
         }
     }
 
@@ -151,13 +184,25 @@ impl Offer {
     /// The `h` attribute of XEP-0474 section 5.1: what was announced, in the order of its bytes, so
     /// that a client finds out when somebody on the way took something away. Behind it the `t` of XEP-0515.
     pub(crate) fn downgrade_protection(&self, hash: ScramHash) -> String {
-        let mut text = sorted(self.mechanisms.iter().map(|mechanism| mechanism.name()));
+        let mechanisms = || self.mechanisms.iter().map(|mechanism| mechanism.name());
+        let digest = |text: String| BASE64.encode(hash.digest(text.as_bytes()));
+        let mut text = sorted(mechanisms(), "\x1e");
         if !self.bindings.is_empty() {
             text.push('\x1f');
-            text.push_str(&sorted(self.bindings().map(BindingType::name)));
+            text.push_str(&sorted(self.bindings().map(BindingType::name), "\x1e"));
         }
-        BASE64.encode(hash.digest(text.as_bytes()))
-            + &self.tls_version.map(|version| format!(",t={version}")).unwrap_or_default()
+        let mut attributes = digest(text);
+        if let Some(version) = self.tls_version {
+            attributes.push_str(",t=");
+            attributes.push_str(version);
+        }
+        // Older versions of Monal treat SASL2 without channel binding as an attack and disable the account, unless the
+        // `d` attribute of XEP-0474 version 0.3 confirms the offer.
+        if self.has_sasl2 && self.bindings.is_empty() {
+            attributes.push_str(",d=");
+            attributes.push_str(&digest(sorted(mechanisms(), ",")));
+        }
+        attributes
     }
 }
 
@@ -176,10 +221,10 @@ impl Credentials {
     }
 }
 
-fn sorted(names: impl Iterator<Item = &'static str>) -> String {
+fn sorted(names: impl Iterator<Item = &'static str>, separator: &str) -> String {
     let mut names: Vec<_> = names.collect();
     names.sort_unstable();
-    names.join("\x1e")
+    names.join(separator)
 }
 
 #[cfg(test)]

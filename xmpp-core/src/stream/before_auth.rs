@@ -112,7 +112,8 @@ fn offer(
         return State::ExpectTls(ExpectTls { host });
     }
     let channel = Channel { tls: core.tls.as_ref(), plain_without_tls: settings.plain_without_tls };
-    let offer = Offer::new(&host.mechanisms, &host.credentials, channel)
+    let has_sasl2 = host.sasl2.is_some() && core.tls.is_some();
+    let offer = Offer::for_stream(&host.mechanisms, &host.credentials, channel, has_sasl2)
         .protected(host.downgrade_protection)
         .with_tokens(host.sasl2.as_ref().is_some_and(|sasl2| sasl2.fast));
     core.open(&features::before_auth(core, &host, &offer, start_tls), chance);

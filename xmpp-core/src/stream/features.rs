@@ -19,8 +19,11 @@ pub(super) fn before_auth(core: &Core, host: &Host, offer: &Offer, start_tls: bo
     }
     if !offer.mechanisms().is_empty() {
         let mechanism = |name| Element::new("mechanism", ns::SASL).text(name);
-        let names = offer.mechanisms().iter().map(|mechanism| mechanism.name());
-        features.push(Element::new("mechanisms", ns::SASL).children(names.map(mechanism)));
+        let sasl1 = offer.for_profile(false);
+        let names = sasl1.mechanisms().iter().map(|mechanism| mechanism.name());
+        if !sasl1.mechanisms().is_empty() {
+            features.push(Element::new("mechanisms", ns::SASL).children(names.map(mechanism)));
+        }
         if let Some(sasl2) = host.sasl2.as_ref().filter(|_| core.tls.is_some()) {
             features.push(sasl2::feature(settings, sasl2, offer));
         }

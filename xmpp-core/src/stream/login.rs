@@ -57,12 +57,9 @@ impl ExpectAuth {
 
     fn begin(self, auth: &Element, core: &mut Core) -> Transition {
         let (name, is_sasl2) = (auth.attribute("mechanism").unwrap_or_default(), auth.ns() == ns::SASL2);
-        let mechanism = match self
-            .offer
-            .find_token(name)
-            .filter(|_| is_sasl2)
-            .map_or_else(|| self.offer.find(name), Ok)
-        {
+        let token = self.offer.find_token(name).filter(|_| is_sasl2);
+        let found = token.map_or_else(|| self.offer.for_profile(is_sasl2).find(name), Ok);
+        let mechanism = match found {
             Ok(mechanism) => mechanism,
             Err(error) => return self.refuse(auth, error, core),
         };
@@ -130,7 +127,7 @@ impl Attempt {
             self.refusal = Some(AuthError::UnknownAccount);
             fake
         });
-        let step = self.exchange.answer(secret, &self.auth.offer, chance);
+        let step = self.exchange.answer(secret, &self.auth.offer.for_profile(self.inline.is_some()), chance);
         self.step(step, core)
     }
 
@@ -177,7 +174,8 @@ impl Attempt {
                 Err(error) => Err(error),
             },
             Mechanism::Scram { .. } | Mechanism::Plain => {
-                let step = self.exchange.respond(message, &self.auth.offer);
+                let step =
+                    self.exchange.respond(message, &self.auth.offer.for_profile(self.inline.is_some()));
                 return self.step(step, core);
             }
         };
@@ -302,10 +300,11 @@ impl Attempt {
     fn fail(self, error: AuthError, core: &mut Core) -> Transition {
         let (mechanism, profile) = (Some(self.exchange.mechanism()), self.profile());
         core.act(Action::AuthFailed { account: self.account, mechanism, error });
-        // Clients drop their token at any `<failure/>`, and a page has nothing else.
-        if error == AuthError::Unavailable && mechanism.is_some_and(Mechanism::is_token) {
+        // SASL2 clients treat every `<failure/>` as permanent: they drop their token, and Monal disables the account.
+        // After a stream error they reconnect.
+        if error == AuthError::Unavailable && self.inline.is_some() {
             return Err(StreamError::new(StreamCondition::ResourceConstraint)
-                .with_text("the token cannot be checked now; try again"));
+                .with_text("the credentials cannot be checked now; try again later"));
         }
         core.send_element(&failure(profile, error));
         core.count_login(error)?;

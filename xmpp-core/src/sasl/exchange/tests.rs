@@ -307,7 +307,8 @@ fn nothing_is_done_out_of_turn() {
 #[test]
 fn a_message_is_bounded() {
     for mechanism in Mechanism::ALL {
-        let name = "u".repeat(MAX_MESSAGE_BYTES);
+        let name =
+            "u".repeat(if mechanism == Mechanism::Plain { MAX_PLAIN_BYTES } else { MAX_MESSAGE_BYTES });
         for message in [format!("n,,n={name},r=a"), format!("\0{name}\0pencil")] {
             let step = Exchange::new(mechanism).respond(message.as_bytes(), &full_offer());
             assert!(matches!(step, Step::Failed(AuthError::Malformed)), "{step:?}");
