@@ -1,36 +1,46 @@
 //! Requests of the server's own to other services: HTTP/1.1, or under TLS HTTP/2, bounded in time and size.
 
+mod connector;
+pub mod happy_eyeballs;
+mod proxy;
+mod verifier;
+
 use std::fmt;
 use std::io;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::task::{Context, Poll};
 use std::time::Duration;
 
 use axum::body::Body;
 use bytes::Bytes;
 use hyper::StatusCode;
-use hyper::http::request;
+use hyper::header::{HeaderValue, USER_AGENT};
+use hyper::http::{request, response};
 use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
-use hyper_util::client::legacy::Client;
-use hyper_util::client::legacy::connect::HttpConnector;
-use hyper_util::client::legacy::connect::dns::Name;
+use hyper_util::client::legacy::{Builder, Client};
 use hyper_util::rt::{TokioExecutor, TokioTimer};
 use rustls::ClientConfig;
 
 use crate::dns::is_public;
 use crate::percent;
-use crate::storage::Fut;
+use connector::Connector;
+use verifier::PinningVerifier;
 
 pub const FORM: &str = "application/x-www-form-urlencoded";
 /// Idle connections that are kept to one host.
 const KEPT_CONNECTIONS: usize = 32;
 const LARGEST_ANSWER_BYTES: usize = 1 << 20;
+/// The idle time after which [`HttpClient::http2_only`] closes a connection.
+const HTTP2_IDLE_TIMEOUT: Duration = Duration::from_secs(6 * 3600);
+/// Web application firewalls block requests without a User-Agent.
+const PRODUCT: &str = "meerkat";
 
 /// Keeps its connections open between requests.
 pub struct HttpClient {
-    client: Client<HttpsConnector<HttpConnector<Reach>>, Body>,
+    client: Client<HttpsConnector<Connector>, Body>,
+    /// Replaces `client` for `https` URLs.
+    http2: Option<Client<HttpsConnector<Connector>, Body>>,
     /// For a whole request, from its name's lookup to the last byte of its answer.
     limit: Duration,
 }
@@ -66,20 +76,24 @@ impl HttpClient {
         authorities: Option<&Path>,
         limit: Duration,
     ) -> Result<HttpClient, HttpError> {
-        let mut tcp = HttpConnector::new_with_resolver(reach);
-        tcp.enforce_http(false);
-        tcp.set_nodelay(true);
-        let connector =
-            HttpsConnectorBuilder::new().with_tls_config(tls_config(authorities)?).https_or_http();
-        let client = Client::builder(TokioExecutor::new())
-            .timer(TokioTimer::new())
-            .pool_timer(TokioTimer::new())
-            .pool_max_idle_per_host(KEPT_CONNECTIONS)
-            // All requests to a host share one connection of HTTP/2, also one that has died in silence.
-            .http2_keep_alive_interval(limit / 2)
-            .http2_keep_alive_timeout(limit)
-            .build(connector.enable_all_versions().wrap_connector(tcp));
-        Ok(HttpClient { client, limit })
+        let tls = HttpsConnectorBuilder::new().with_tls_config(tls_config(authorities)?).https_or_http();
+        let connector = tls.enable_all_versions().wrap_connector(Connector::new(reach, limit));
+        Ok(HttpClient { client: builder(limit).build(connector), http2: None, limit })
+    }
+
+    /// Like [`HttpClient::reaching`], for services that penalise frequent reconnects, such as APNs. Concurrent requests to
+    /// an `https` URL wait for one HTTP/2 connection, which stays open for hours. They fail if the service lacks HTTP/2.
+    /// Requests to an `http` URL use HTTP/1.1.
+    pub fn http2_only(
+        reach: Reach,
+        authorities: Option<&Path>,
+        limit: Duration,
+    ) -> Result<HttpClient, HttpError> {
+        let tls = HttpsConnectorBuilder::new().with_tls_config(tls_config(authorities)?).https_or_http();
+        let connector = tls.enable_http2().wrap_connector(Connector::new(reach, limit));
+        let http2 =
+            builder(limit).http2_only(true).pool_idle_timeout(HTTP2_IDLE_TIMEOUT).build(connector.clone());
+        Ok(HttpClient { client: builder(limit).build(connector), http2: Some(http2), limit })
     }
 
     /// Gives the body of a successful answer.
@@ -95,31 +109,40 @@ impl HttpClient {
         body: Bytes,
         answer_bytes: usize,
     ) -> Result<(StatusCode, Result<Bytes, HttpError>), HttpError> {
-        let request = head.body(Body::from(body)).map_err(transport)?;
+        let (head, body) = self.exchange_with_headers(head, body, answer_bytes).await?;
+        Ok((head.status, body))
+    }
+
+    /// Like [`HttpClient::exchange`], with the response headers.
+    pub async fn exchange_with_headers(
+        &self,
+        head: request::Builder,
+        body: Bytes,
+        answer_bytes: usize,
+    ) -> Result<(response::Parts, Result<Bytes, HttpError>), HttpError> {
+        let mut request = head.body(Body::from(body)).map_err(transport)?;
+        request.headers_mut().entry(USER_AGENT).or_insert(HeaderValue::from_static(PRODUCT));
+        let is_https = request.uri().scheme_str() == Some("https");
+        let client = self.http2.as_ref().filter(|_| is_https).unwrap_or(&self.client);
         let exchange = async {
-            let answer = self.client.request(request).await.map_err(transport)?;
-            Ok((
-                answer.status(),
-                axum::body::to_bytes(Body::new(answer.into_body()), answer_bytes).await.map_err(transport),
-            ))
+            let (head, body) = client.request(request).await.map_err(transport)?.into_parts();
+            let body = axum::body::to_bytes(Body::new(body), answer_bytes).await.map_err(transport);
+            Ok((head, body))
         };
         tokio::time::timeout(self.limit, exchange).await.map_err(|_| HttpError::Timeout(self.limit))?
     }
 }
 
-impl tower_service::Service<Name> for Reach {
-    type Response = std::vec::IntoIter<SocketAddr>;
-    type Error = io::Error;
-    type Future = Fut<'static, io::Result<Self::Response>>;
-
-    fn poll_ready(&mut self, _: &mut Context<'_>) -> Poll<io::Result<()>> {
-        Poll::Ready(Ok(()))
-    }
-
-    fn call(&mut self, name: Name) -> Self::Future {
-        let reach = *self;
-        Box::pin(async move { reach.addresses(name.as_str()).await.map(Vec::into_iter) })
-    }
+fn builder(limit: Duration) -> Builder {
+    let mut builder = Client::builder(TokioExecutor::new());
+    builder
+        .timer(TokioTimer::new())
+        .pool_timer(TokioTimer::new())
+        .pool_max_idle_per_host(KEPT_CONNECTIONS)
+        // All requests to a host share one connection of HTTP/2, also one that has died in silence.
+        .http2_keep_alive_interval(limit / 2)
+        .http2_keep_alive_timeout(limit);
+    builder
 }
 
 impl Reach {
@@ -135,17 +158,18 @@ impl Reach {
     }
 }
 
-/// Trusts the authorities of a PEM file, or else the system's.
+/// Trusts the CAs of a PEM file, or else the system's. A server may also present a certificate of that file as its own.
 pub fn tls_config(authorities: Option<&Path>) -> Result<ClientConfig, HttpError> {
-    let roots = match authorities {
-        Some(file) => {
-            crate::tls::read_roots(file).map_err(|why| HttpError::Authorities { file: file.into(), why })?
-        }
-        None => crate::tls::system_roots(),
-    };
     let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
-    let tls = ClientConfig::builder_with_provider(provider).with_safe_default_protocol_versions();
-    Ok(tls.map_err(transport)?.with_root_certificates(roots).with_no_client_auth())
+    let tls = ClientConfig::builder_with_provider(provider.clone()).with_safe_default_protocol_versions();
+    let tls = tls.map_err(transport)?;
+    let Some(file) = authorities else {
+        return Ok(tls.with_root_certificates(crate::tls::system_roots()).with_no_client_auth());
+    };
+    let unusable = |why: String| HttpError::Authorities { file: file.into(), why };
+    let roots = crate::tls::read_roots(file).map_err(unusable)?;
+    let verifier = PinningVerifier::new(roots, provider).map_err(|error| unusable(error.to_string()))?;
+    Ok(tls.dangerous().with_custom_certificate_verifier(Arc::new(verifier)).with_no_client_auth())
 }
 
 /// A body of the type [`FORM`].

@@ -1,0 +1,103 @@
+//! Certificate verification against an operator's CA file that also accepts a certificate listed in that file.
+//!
+//! `openssl req -x509` marks a self-signed certificate as a CA, and webpki rejects a CA certificate as a server's own
+//! (`CaUsedAsEndEntity`). curl and OpenLDAP accept it.
+
+use std::sync::Arc;
+
+use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
+use rustls::client::{VerifierBuilderError, WebPkiServerVerifier, verify_server_name};
+use rustls::crypto::CryptoProvider;
+use rustls::server::ParsedCertificate;
+use rustls::{CertificateError, DigitallySignedStruct, Error, RootCertStore, SignatureScheme};
+use rustls_pki_types::{CertificateDer, ServerName, UnixTime};
+
+#[derive(Debug)]
+pub struct PinningVerifier {
+    roots: Arc<RootCertStore>,
+    webpki: Arc<WebPkiServerVerifier>,
+}
+
+impl PinningVerifier {
+    pub fn new(roots: RootCertStore, provider: Arc<CryptoProvider>) -> Result<Self, VerifierBuilderError> {
+        let roots = Arc::new(roots);
+        let webpki = WebPkiServerVerifier::builder_with_provider(roots.clone(), provider).build()?;
+        Ok(PinningVerifier { roots, webpki })
+    }
+
+    /// Compares subject and public key. The handshake proves that the server holds the private key, with which it could
+    /// issue itself any certificate, unless the trust anchor has name constraints.
+    fn is_pinned(&self, certificate: &CertificateDer<'_>) -> bool {
+        let mut own = RootCertStore::empty();
+        own.add(certificate.clone()).is_ok()
+            && own
+                .roots
+                .iter()
+                .any(|anchor| anchor.name_constraints.is_none() && self.roots.roots.contains(anchor))
+    }
+}
+
+impl ServerCertVerifier for PinningVerifier {
+    fn verify_server_cert(
+        &self,
+        end_entity: &CertificateDer<'_>,
+        intermediates: &[CertificateDer<'_>],
+        name: &ServerName<'_>,
+        ocsp: &[u8],
+        now: UnixTime,
+    ) -> Result<ServerCertVerified, Error> {
+        match self.webpki.verify_server_cert(end_entity, intermediates, name, ocsp, now) {
+            Err(_) if self.is_pinned(end_entity) => verify_pinned(end_entity, name, now),
+            verified => verified,
+        }
+    }
+
+    fn verify_tls12_signature(
+        &self,
+        message: &[u8],
+        certificate: &CertificateDer<'_>,
+        signature: &DigitallySignedStruct,
+    ) -> Result<HandshakeSignatureValid, Error> {
+        self.webpki.verify_tls12_signature(message, certificate, signature)
+    }
+
+    fn verify_tls13_signature(
+        &self,
+        message: &[u8],
+        certificate: &CertificateDer<'_>,
+        signature: &DigitallySignedStruct,
+    ) -> Result<HandshakeSignatureValid, Error> {
+        self.webpki.verify_tls13_signature(message, certificate, signature)
+    }
+
+    fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
+        self.webpki.supported_verify_schemes()
+    }
+}
+
+/// A pinned certificate must still be within its validity period and name the host.
+fn verify_pinned(
+    der: &CertificateDer<'_>,
+    name: &ServerName<'_>,
+    now: UnixTime,
+) -> Result<ServerCertVerified, Error> {
+    let (_, certificate) =
+        x509_parser::parse_x509_certificate(der).map_err(|_| CertificateError::BadEncoding)?;
+    let now = i64::try_from(now.as_secs()).unwrap_or(i64::MAX);
+    if now < certificate.validity().not_before.timestamp() {
+        return Err(CertificateError::NotValidYet.into());
+    }
+    if now > certificate.validity().not_after.timestamp() {
+        return Err(CertificateError::Expired.into());
+    }
+    // `openssl req -x509` adds no subjectAltName by default; the common name counts only then (RFC 6125 section 6.4.4).
+    let is_common_name = matches!(certificate.subject_alternative_name(), Ok(None))
+        && certificate
+            .subject()
+            .iter_common_name()
+            .any(|common| common.as_str().is_ok_and(|common| common.eq_ignore_ascii_case(&name.to_str())));
+    if !is_common_name {
+        verify_server_name(&ParsedCertificate::try_from(der)?, name)?;
+    }
+    Ok(ServerCertVerified::assertion())
+}
