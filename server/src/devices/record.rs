@@ -33,6 +33,9 @@ pub(super) struct Token {
     issued: Millis,
     pub expires: Millis,
     pub grant: Grant,
+    /// The last login with a password that an external backend checked. Rotation does not advance it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    authenticated: Option<Millis>,
 }
 
 /// The secret that a login rests on. A token ends with it, and hands it on to its successor.
@@ -45,6 +48,11 @@ pub struct Grant {
 }
 
 impl Grant {
+    /// This server does not learn when such a password is changed, and may not learn when its account is disabled.
+    fn is_external_password(&self) -> bool {
+        self.salt.is_none() && self.until.is_none()
+    }
+
     pub(super) fn holds(&self, salts: &[Vec<u8>], is_internal: bool) -> bool {
         self.salt
             .as_ref()
@@ -69,16 +77,17 @@ impl Device {
         let is_young = |token: &Token| {
             now < token.issued + (Millis::from(config.auth.fast.rotate_hours) * HOUR).min(lifetime / 2)
         };
-        let (grant, rotated) = match proof {
+        let (grant, authenticated, rotated) = match proof {
             Proof::Secret(grant) => {
                 self.password = grant.until.is_none().then(|| grant.clone());
-                (grant.clone(), None)
+                (grant.clone(), now, None)
             }
             Proof::Token(nonce, _) => {
                 self.current = self.next.take_if(|next| next.nonce == *nonce).or(self.current.take());
                 // It may have been revoked since it was checked.
                 let used = self.current.as_ref().filter(|current| current.nonce == *nonce)?;
-                (used.grant.clone(), (!is_young(used) && !inline.invalidate).then(|| used.mechanism.clone()))
+                let rotated = (!is_young(used) && !inline.invalidate).then(|| used.mechanism.clone());
+                (used.grant.clone(), used.authenticated.unwrap_or(used.issued), rotated)
             }
         };
         if self.first_seen == 0 {
@@ -95,11 +104,21 @@ impl Device {
         let mechanism = inline.token.map(|mechanism| mechanism.name().to_owned()).or(rotated)?;
         // An unused one is given again: of two logins at once, none is left with a dead token.
         self.next.take_if(|next| next.mechanism != mechanism || next.grant != grant || !is_young(next));
-        let expires = grant.until.unwrap_or(Millis::MAX).min(now + lifetime);
-        Some(
-            self.next
-                .get_or_insert_with(|| Token { nonce: random_id(), mechanism, issued: now, expires, grant })
-                .clone(),
-        )
+        let authenticated = grant.is_external_password().then_some(authenticated);
+        let days = config.auth.fast.reauthenticate_days.at_most();
+        let deadline = authenticated.zip(days).map(|(authenticated, days)| authenticated + days * DAY);
+        let expires = grant.until.or(deadline).unwrap_or(Millis::MAX).min(now + lifetime);
+        let next = self.next.get_or_insert_with(|| Token {
+            nonce: random_id(),
+            mechanism,
+            issued: now,
+            expires,
+            grant,
+            authenticated,
+        });
+        if next.authenticated < authenticated {
+            (next.authenticated, next.expires) = (authenticated, expires);
+        }
+        Some(next.clone())
     }
 }

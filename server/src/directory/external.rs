@@ -66,10 +66,10 @@ impl Directory {
         Ok(identified)
     }
 
-    /// Has its directory taken the account away?
+    /// Whether the authentication backend has deleted or disabled the account.
     pub async fn is_withdrawn(&self, jid: &BareJid) -> Result<bool, DirectoryError> {
         let Some(external) = self.external(jid.domain()) else { return Ok(false) };
-        Ok(external.exists(jid).await? == Some(false))
+        external.ask(external.authenticator.is_withdrawn(jid.local().unwrap_or_default(), jid.domain())).await
     }
 
     /// Gives an address a row if its directory knows it.

@@ -4,6 +4,7 @@
 //! A server that runs examines itself, with its own limits and its own ports; where none runs, the tool does it from the
 //! configuration that a server would read. Stores and services are examined by their plugins (`plugins::examine`).
 
+mod authentication;
 mod cluster;
 mod credentials;
 mod dns;
@@ -92,12 +93,13 @@ async fn examine(subject: &Subject<'_>) -> Vec<Finding> {
             vec![Finding::failed("service", seen, "look whether it hangs")]
         })
     });
-    let (names, ports, services, cluster, collector) = tokio::join!(
+    let (names, ports, services, cluster, collector, backends) = tokio::join!(
         dns::examine(config),
         listeners::examine(config, *listening),
         join_all(services),
         cluster::examine(config, data_dir),
-        tracing::examine(&config.tracing)
+        tracing::examine(&config.tracing),
+        Box::pin(authentication::examine(config))
     );
     let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     let mut findings = credentials::examine(config);
@@ -105,6 +107,7 @@ async fn examine(subject: &Subject<'_>) -> Vec<Finding> {
     findings.extend(tls::examine(&config.tls, &configured.general.hosts, data_dir, now));
     findings.extend(ports);
     findings.extend(services.into_iter().flatten());
+    findings.extend(backends);
     findings.extend(cluster);
     findings.extend(collector);
     findings.extend(machine::examine(config, data_dir, listening.is_some()));

@@ -1,26 +1,26 @@
 //! The directory "jwt" (RFC 7519). The key fixes the algorithm, whatever a token says of itself (RFC 8725 section 3.1).
 
-use std::time::Duration;
+mod token;
+
+use std::time::{Duration, SystemTime};
 
 use bytes::Bytes;
 use hyper::Request;
+use jsonwebtoken::DecodingKey;
 use jsonwebtoken::jwk::{AlgorithmParameters, Jwk};
-use jsonwebtoken::{DecodingKey, Header, Validation};
 use serde_json::Value;
 use tokio::sync::Mutex;
 use tokio::time::Instant;
-use xmpp_core::BareJid;
 
 use crate::config::JwtDirectory;
 use crate::http_client::HttpClient;
 use crate::storage::authenticator::{Authenticator, Identified};
 use crate::storage::{StoreError, StoreFut};
+use token::{Rejection, Token};
 
 /// The keys are fetched anew after so long; for a key that is not among them, or after a failure, sooner.
 const FRESH: Duration = Duration::from_secs(600);
 const AGAIN: Duration = Duration::from_secs(5);
-/// Clocks may differ by so many seconds.
-const LEEWAY: u64 = 5;
 
 pub struct Jwt {
     settings: JwtDirectory,
@@ -44,11 +44,14 @@ impl Jwt {
     }
 
     /// The last keys serve while their service is away.
-    async fn public_keys(&self, header: &Header) -> Result<Vec<DecodingKey>, StoreError> {
+    async fn public_keys(&self, token: &Token<'_>) -> Result<Vec<DecodingKey>, StoreError> {
         let Some(url) = &self.settings.jwks_url else { return Ok(Vec::new()) };
         let fits = |key: &&Jwk| {
-            (header.kid.is_none() || key.common.key_id == header.kid)
-                && key.common.key_algorithm.is_none_or(|own| own.to_string().parse().ok() == Some(header.alg))
+            (token.key_id.is_none() || key.common.key_id == token.key_id)
+                && key
+                    .common
+                    .key_algorithm
+                    .is_none_or(|own| own.to_string().parse().ok() == Some(token.algorithm))
                 && !matches!(key.algorithm, AlgorithmParameters::OctetKey(_))
         };
         let mut keys = self.keys.lock().await;
@@ -76,24 +79,12 @@ impl Jwt {
         Ok(keys.iter().filter_map(|key| serde_json::from_value(key.clone()).ok()).collect())
     }
 
-    fn identify(&self, token: &str, header: &Header, key: &DecodingKey, domain: &str) -> Option<Identified> {
-        let mut rules = Validation::new(header.alg);
-        (rules.leeway, rules.validate_nbf) = (LEEWAY, true);
-        for (claim, wanted, rule) in
-            [("iss", &self.settings.issuer, &mut rules.iss), ("aud", &self.settings.audience, &mut rules.aud)]
-        {
-            *rule = wanted.clone().map(|wanted| [wanted].into());
-            rules.required_spec_claims.extend(wanted.as_ref().map(|_| claim.to_owned()));
+    /// The shared secret verifies only HMAC signatures, and public keys only the others.
+    async fn keys_for(&self, token: &Token<'_>) -> Result<Vec<DecodingKey>, StoreError> {
+        if !token.is_symmetric() {
+            return self.public_keys(token).await;
         }
-        let decoded = jsonwebtoken::decode::<Value>(token, key, &rules);
-        let claims = decoded.inspect_err(|error| tracing::debug!(%error, "a JWT is refused")).ok()?.claims;
-        let name = claims[&self.settings.claim].as_str()?;
-        let account =
-            if name.contains('@') { BareJid::parse(name) } else { BareJid::new(Some(name), domain) };
-        Some(Identified {
-            account: account.ok().filter(|account| account.domain() == domain)?,
-            until: Some((claims["exp"].as_f64()? * 1000.0) as u64),
-        })
+        Ok(self.settings.secret.iter().map(|own| DecodingKey::from_secret(own.reveal().as_bytes())).collect())
     }
 }
 
@@ -105,13 +96,17 @@ impl Authenticator for Jwt {
         secret: &'a str,
     ) -> StoreFut<'a, Option<Identified>> {
         Box::pin(async move {
-            let Ok(header) = jsonwebtoken::decode_header(secret) else { return Ok(None) };
-            let mut keys = self.public_keys(&header).await?;
-            keys.extend(
-                self.settings.secret.iter().map(|own| DecodingKey::from_secret(own.reveal().as_bytes())),
-            );
-            let identified = keys.iter().find_map(|key| self.identify(secret, &header, key, domain));
-            Ok(identified.filter(|identified| user.is_none() || identified.account.local() == user))
+            let identified = match Token::parse(secret) {
+                Ok(token) => token
+                    .verify(&self.keys_for(&token).await?)
+                    .and_then(|claims| claims.identify(&self.settings, domain, SystemTime::now())),
+                Err(reason) => Err(reason),
+            };
+            let identified = identified.and_then(|identified| match user {
+                Some(_) if identified.account.local() != user => Err(Rejection::OtherUser),
+                _ => Ok(identified),
+            });
+            Ok(identified.inspect_err(|reason| tracing::info!(user, domain, %reason, "JWT rejected")).ok())
         })
     }
 

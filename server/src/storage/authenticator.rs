@@ -15,6 +15,11 @@ pub trait Authenticator: Send + Sync {
 
     /// `None`: this directory cannot say.
     fn exists<'a>(&'a self, user: &'a str, domain: &'a str) -> StoreFut<'a, Option<bool>>;
+
+    /// Whether the account is known to be deleted or disabled. Its devices lose their tokens, so doubt is an error.
+    fn is_withdrawn<'a>(&'a self, user: &'a str, domain: &'a str) -> StoreFut<'a, bool> {
+        Box::pin(async move { Ok(self.exists(user, domain).await? == Some(false)) })
+    }
 }
 
 pub struct Identified {

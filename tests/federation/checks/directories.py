@@ -1,27 +1,101 @@
 """Accounts whose passwords are elsewhere, and guests."""
+import asyncio
 import base64
 import hmac
 import json
+import shutil
+import ssl
 import subprocess
 import time
+from datetime import datetime
 
 from aiohttp import web
 
 import lab
 from checks import long, short
 from clients import client
-from devices import Device, has
+from devices import Device, attribute, has
 from servers import Meerkat
-from wire import JOIN, SM, chat
+from wire import JOIN, SM, chat, context
 
-WRONG, LATER = "<not-authorized", "<temporary-auth-failure"
+WRONG, LATER, EXPIRED = "<not-authorized", "<resource-constraint", "<credentials-expired"
+DAY, SECRET = 86400, "s" * 32
+# Stand-ins for the attributes of Active Directory and 389 Directory Server.
+STATUS_SCHEMA = "".join(f"attributetype ( 1.1.2.1.{number} NAME '{name}' SYNTAX 1.3.6.1.4.1.1466.115.121.1.15 )\n"
+                        for number, name in enumerate(("userAccountControl", "accountExpires", "nsAccountLock"), 1))
 
 
-async def web_service(handler):
-    name, address = lab.new_host("accounts")
+async def web_service(handler, host=None, pem=None):
+    name, address = host or lab.new_host("accounts")
     await (runner := web.ServerRunner(web.Server(handler))).setup()
-    await web.TCPSite(runner, address, 80).start()
-    return f"http://{name}", runner
+    await web.TCPSite(runner, address, 443 if pem else 80, ssl_context=pem and context(ssl.PROTOCOL_TLS_SERVER, pem)).start()
+    return f"http{'s' * bool(pem)}://{name}", runner
+
+
+async def says_true(_):
+    return web.json_response(True)
+
+
+def with_http(url, more=""):
+    return Meerkat(f'auth.directory = "http"\nauth.http.url = "{url}"\n{more}')
+
+
+def with_ldap(url, more="", ca=lab.CA):
+    """`url` may be a list."""
+    return Meerkat(f'auth.directory = "ldap"\nauth.ldap.url = {json.dumps(url)}\nauth.ldap.ca = "{ca}"\n'
+                   'auth.ldap.base = "o=verona"\nauth.ldap.bind_dn = "uid=reader,o=verona"\n'
+                   f'auth.ldap.password = "secret"\n{more}')
+
+
+def with_jwt(more=""):
+    return Meerkat(f'auth.directory = "jwt"\nauth.jwt.secret = "{SECRET}"\n{more}')
+
+
+def signed_token(header=None, padding=False, key=SECRET, **claims):
+    def encode(data):
+        text = base64.urlsafe_b64encode(data).decode()
+        return text if padding else text.rstrip("=")
+
+    parts = {"alg": "HS256", **(header or {})}, {"sub": "romeo", "exp": time.time() + 600, **claims}
+    signed = ".".join(encode(json.dumps(part).encode()) for part in parts)
+    return f"{signed}.{encode(hmac.digest(key.encode(), signed.encode(), 'sha256'))}"
+
+
+def silence(address):
+    """Packets to the address are dropped, as those to a machine that is switched off."""
+    lab.shell(f"iptables -A INPUT -d {address} -j DROP")
+
+
+class Slapd:
+    def __init__(self, **certificate):
+        self.name, self.address = lab.new_host("ldap")
+        self.folder, self.process = lab.FOLDER / self.name, None
+        self.url, self.pem = f"ldap://{self.name}", lab.certificate(self.name, **certificate)
+        self.folder.mkdir()
+        (self.folder / "slapd.conf").write_text(
+            f"include /etc/ldap/schema/core.schema\ninclude /etc/ldap/schema/cosine.schema\n{STATUS_SCHEMA}"
+            "moduleload back_mdb\nmoduleload ppolicy\nallow bind_anon_dn\n"
+            f"TLSCertificateFile {self.pem}\nTLSCertificateKeyFile {self.pem}\nsecurity tls=1\n"
+            f"database mdb\nsuffix o=verona\ndirectory {self.folder}/data\naccess to * by users read by * auth\n"
+            "overlay ppolicy\n")
+
+    async def start(self, users):
+        """Replaces the database. `users` maps each uid to further lines of its entry."""
+        self.stop()
+        shutil.rmtree(self.folder / "data", ignore_errors=True)
+        (self.folder / "data").mkdir()
+        lab.shell(f"slapadd -f {self.folder}/slapd.conf", "dn: o=verona\nobjectClass: organization\n\n" + "".join(
+            f"dn: uid={user},o=verona\nobjectClass: account\nobjectClass: extensibleObject\nuserPassword: secret\n{more}\n\n"
+            for user, more in {"reader": "", **users}.items()))
+        urls = f"ldap://{self.address} ldaps://{self.address}"
+        self.process = lab.spawn(["slapd", "-d0", "-f", "slapd.conf", "-h", urls], self.folder / "log")
+        await lab.listens(self.address, 636)
+        return self
+
+    def stop(self):
+        if self.process:
+            self.process.kill()
+            self.process.wait()
 
 
 async def lovers(server):
@@ -49,42 +123,182 @@ async def a_web_service_checks_passwords():
     url, service = await web_service(answer)
     juliet = await lovers(await Meerkat(f'auth.directory = "http"\nauth.http = {{ url = "{url}", authorization = "Bearer ours" }}').start())
     users.remove("juliet")
-    has(await juliet.by_token(), "<credentials-expired")
+    has(await juliet.by_token(), EXPIRED)
     await service.cleanup()
     has(await juliet.by_password(), LATER)
 
 
+@short
+async def http_refusals_count_as_failed_logins():
+    async def answer(request):
+        password = (await request.post()).get("pass", "401")
+        return web.json_response(True) if password == "secret" else web.Response(status=int(password))
+
+    server = await with_http((await web_service(answer))[0], "auth.failed_logins_per_account = 3").start()
+    romeo = Device(server, "romeo")
+    has(await romeo.by_password("500"), LATER)
+    has(await romeo.by_password(), "<bound")
+    for status in ("400", "401", "403"):
+        has(await romeo.by_password(status), WRONG)
+    has(await romeo.by_password(), LATER)
+    has(await server.ctl("doctor", code=1), "401 Unauthorized; check auth.http.authorization")
+
+
+@short
+async def a_service_for_mongooseim_is_queried_by_get():
+    is_deployed = True
+
+    async def answer(request):
+        asked = request.query
+        if request.method != "GET" or not is_deployed or asked["user"] == "nobody":
+            return web.Response(status=404)
+        if "meerkat" not in request.headers.get("User-Agent", ""):
+            return web.Response(status=403)
+        return web.json_response(request.path == "/user_exists" or asked["pass"] in ("secret", "a&b=c +é"))
+
+    server = await with_http((await web_service(answer))[0], 'auth.http.method = "get"').start()
+    juliet = await lovers(server)
+    has(await juliet.by_password("a&b=c +é"), "<bound")
+    is_deployed = False
+    has(await juliet.by_token(), LATER)
+    has(await juliet.by_password(), WRONG)
+    is_deployed = True
+    has(await juliet.by_token(), "<bound")
+    assert server.log().count("authentication backend returned 404") == 1, server.log()
+
+
+@short
+async def token_rotation_does_not_outlast_the_password():
+    def expiry(answer):
+        return datetime.fromisoformat(attribute("expiry", has(answer, "<token"))).timestamp()
+
+    url, _ = await web_service(says_true)
+    romeo = Device(await with_http(url, "auth.fast.rotate_hours = 0").start(), "romeo")
+    first = expiry(await romeo.by_password())
+    assert abs(first - time.time() - 7 * DAY) < 60, first
+    await lab.until(lambda: time.time() > first - 7 * DAY + 2, "two seconds after the login")
+    assert [expiry(await romeo.by_token()) for _ in range(2)] == [first] * 2
+    assert expiry(await romeo.by_password()) > first
+    romeo = Device(await with_http(url, 'auth.fast.reauthenticate_days = "none"').start(), "romeo")
+    assert abs(expiry(await romeo.by_password()) - time.time() - 30 * DAY) < 60
+
+
+@short
+async def a_self_signed_certificate_is_its_own_ca():
+    def self_signed(name):
+        lab.shell(f"openssl req -x509 {lab.NEW_KEY} -subj /CN={name} -keyout {name}.key -out {name}.crt")
+        lab.shell(f"cat {name}.crt {name}.key >{name}.pem")
+        return lab.FOLDER / f"{name}.pem"
+
+    plain, named, misnamed = (lab.new_host("accounts") for _ in range(3))
+    pems = {plain: self_signed(plain[0]), named: lab.certificate(named[0], self_signed=True),
+            misnamed: lab.certificate(misnamed[0], names="DNS:other.example", self_signed=True)}
+    urls = {host: (await web_service(says_true, host, pem))[0] for host, pem in pems.items()}
+    expired = lab.new_host("accounts")
+    pems[expired] = lab.certificate(expired[0], expires=time.time() - DAY)
+    urls[expired] = (await web_service(says_true, expired, pems[expired]))[0]
+    impostor = lab.certificate(named[0], self_signed=True)
+    for host, ca, outcome in ((plain, pems[plain], "<bound"), (named, pems[named], "<bound"), (named, impostor, LATER),
+                              (misnamed, pems[misnamed], LATER), (expired, pems[expired], LATER)):
+        server = await with_http(urls[host], f'auth.http.ca = "{ca}"').start()
+        has(await Device(server, "romeo").by_password(), outcome)
+
+
+@short
+async def https_requests_use_the_proxy():
+    requests = []
+
+    async def pipe(reader, writer):
+        while data := await reader.read(1 << 16):
+            writer.write(data)
+
+    async def tunnel(reader, writer):
+        requests.append(head := (await reader.readuntil(b"\r\n\r\n")).decode())
+        if base64.b64encode(b"us:p@ss").decode() not in head:
+            return writer.write(b"HTTP/1.1 407 Proxy Authentication Required\r\n\r\n")
+        theirs = await asyncio.open_connection(host[1], 443)
+        writer.write(b"HTTP/1.1 200 OK\r\n\r\n")
+        await asyncio.gather(pipe(reader, theirs[1]), pipe(theirs[0], writer), return_exceptions=True)
+
+    async def log_in(**environment):
+        requests.clear()
+        server = with_http(url, f'auth.http.ca = "{lab.CA}"')
+        server.environment = {"https_proxy": "", "no_proxy": "", "NO_PROXY": ""} | environment
+        return await Device(await server.start(), "romeo").by_password(), server.log()
+
+    host, (proxy, address) = lab.new_host("accounts"), lab.new_host("proxy")
+    url, _ = await web_service(says_true, host, lab.certificate(host[0]))
+    lab.CLEANUP.get().callback((await asyncio.start_server(tunnel, address, 3128)).close)
+    for exceptions, is_direct in ((f"ample,{host[0]}:8443,10.0.0.0/8", False), ("localhost, .EXAMPLE", True), ("*", True)):
+        answer, _ = await log_in(HTTPS_PROXY=f"http://us:p%40ss@{proxy}:3128/", NO_PROXY=exceptions)
+        has(answer, "<bound")
+        assert [head.split()[:2] for head in requests] == [["CONNECT", f"{host[0]}:443"]] * (not is_direct), requests
+    for value, reason in ((f"us:hunter2@{proxy}:3128", "proxy authorization required"),
+                          (f"socks5://us:hunter2@{proxy}", "HTTPS_PROXY must have the form")):
+        answer, log = await log_in(HTTPS_PROXY=value)
+        has(answer, LATER)
+        assert reason in log and "hunter2" not in log, log
+
+
+@long
+async def disabled_ldap_accounts_lose_their_tokens():
+    disabled = {"locked": "pwdAccountLockedTime: 000001010000Z", "flagged": "userAccountControl: 514",
+                "ended": "accountExpires: 130000000000000000", "inactive": "nsAccountLock: TRUE"}
+    enabled = {"mistyped": f"pwdAccountLockedTime: {time.strftime('%Y%m%d%H%M%SZ', time.gmtime())}",
+               "normal": "userAccountControl: 512\naccountExpires: 9223372036854775807\nnsAccountLock: false",
+               "lasting": "accountExpires: 0"}
+    slapd = await Slapd().start(dict.fromkeys(disabled | enabled, ""))
+    server, lenient = await with_ldap(slapd.url).start(), await with_ldap(slapd.url, "auth.ldap.refuse_disabled = false").start()
+    phones, kept = [Device(server, user) for user in disabled | enabled], Device(lenient, "locked")
+    for phone in (*phones, kept):
+        has(await phone.by_password(), "<token")
+    await slapd.start(disabled | enabled)
+    for phone in phones:
+        has(await phone.by_token(), EXPIRED if phone.user in disabled else "<bound")
+        if phone.user in disabled:
+            has(await phone.by_password(), WRONG)
+    has(await kept.by_token(), "<bound")
+
+
+@long
+async def silent_ldap_servers_do_not_stop_logins():
+    slapd = await Slapd(names="DNS:controllers.example").start({"romeo": ""})
+    (off, off_address), (hung, hung_address) = lab.new_host("off"), lab.new_host("hung")
+    silence(off_address)
+    lab.CLEANUP.get().callback((await asyncio.start_server(lambda reader, _: reader.read(), hung_address, 389)).close)
+    lab.publish(f"controllers.example. A {off_address}", f"controllers.example. A {slapd.address}")
+    for url in ("ldaps://controllers.example", [f"ldap://{off}", f"ldap://{hung}", "ldap://controllers.example"]):
+        romeo = Device(await with_ldap(url).start(), "romeo")
+        # DNS rotates the two addresses.
+        for _ in range(6):
+            has(await romeo.by_password(), "<bound")
+
+
+@long
+async def ldap_users_are_found_by_mail():
+    slapd = Slapd(self_signed=True)
+    server = with_ldap(slapd.url, 'auth.ldap.attribute = "mail"\nauth.ldap.attribute_value = "{user}@{domain}"', slapd.pem)
+    await slapd.start({"e1": f"mail: Romeo@{server.domain.upper()}", "e2": "mail: juliet@elsewhere.example"})
+    await server.start()
+    has(await Device(server, "romeo").by_password(), "<bound")
+    for user in ("juliet", "e1"):
+        has(await Device(server, user).by_password(), WRONG)
+
+
 @long
 async def slapd_checks_passwords():
-    name, address = lab.new_host("ldap")
-    (folder := lab.FOLDER / name).mkdir()
-    pem = lab.certificate(name)
-    (folder / "slapd.conf").write_text(
-        "include /etc/ldap/schema/core.schema\ninclude /etc/ldap/schema/cosine.schema\nmoduleload back_mdb\nallow bind_anon_dn\n"
-        f"TLSCertificateFile {pem}\nTLSCertificateKeyFile {pem}\nsecurity tls=1\ndatabase mdb\nsuffix o=verona\ndirectory {folder}\n"
-        "access to * by users read by * auth\n")
-    lab.shell(f"slapadd -f {folder}/slapd.conf", "dn: o=verona\nobjectClass: organization\n\n" + "".join(
-        f"dn: uid={user},o=verona\nobjectClass: account\nobjectClass: simpleSecurityObject\nuserPassword: secret\n\n"
-        for user in ("romeo", "Juliet", "reader", "a*(b)")))
-
-    async def start():
-        process = lab.spawn(["slapd", "-d0", "-f", "slapd.conf", "-h", f"ldap://{address} ldaps://{address}"], folder / "log")
-        await lab.listens(address, 636)
-        return process
-
-    slapd = await start()
+    users = dict.fromkeys(("romeo", "Juliet", "a*(b)"), "")
+    slapd = await Slapd().start(users)
     for scheme in ("ldap", "ldaps"):
-        server = await Meerkat(f'auth.directory = "ldap"\nauth.ldap = {{ url = "{scheme}://{name}", ca = "{lab.CA}", base = "o=verona", '
-                               'filter = "(!(uid=reader))", bind_dn = "uid=reader,o=verona", password = "secret" }').start()
+        server = await with_ldap(f"{scheme}://{slapd.name}", 'auth.ldap.filter = "(!(uid=reader))"').start()
         juliet = await lovers(server)
     for user in ("*", "rom*", "romeo)(uid=*", "reader"):
         has(await Device(server, user).by_password(), WRONG)
     has(await Device(server, "a*(b)").by_password(), "<bound")
     has(await juliet.by_password(""), "<failure")
-    slapd.kill()
-    slapd.wait()
+    slapd.stop()
     has(await juliet.by_password(), LATER)
-    await start()
+    await slapd.start(users)
     has(await juliet.by_password(), "<bound")
 
 
@@ -111,6 +325,44 @@ async def a_signed_token_is_a_password():
         for wrong in (token(other), token("none"), token(alg, exp=1), token(alg, aud="mail"), token(alg, iss="them"), token(alg, sub="juliet")):
             has(await romeo.by_password(wrong), WRONG)
             has(await romeo.by_password(token(alg)), "<bound")
+
+
+@short
+async def tokens_of_real_providers_are_accepted():
+    server = await with_jwt().start()
+    romeo = Device(server, "romeo")
+    for token in (signed_token({"ver": 1}), signed_token({"oiat": 1, "gty": ["password"], "kid": 7}),
+                  signed_token({"typ": "JWT"}, padding=True), signed_token(groups=["0" * 36] * 400)):
+        has(await romeo.by_password(token), "<bound")
+        has(await romeo.by("OAUTHBEARER", f"n,,\1auth=Bearer {token}\1\1"), "<bound")
+    has(await Device(server, "42").by_password(signed_token(sub=42)), "<bound")
+
+
+@short
+async def the_log_explains_each_rejected_token():
+    server = await with_jwt('auth.jwt.issuer = "us"\nauth.failed_logins_per_account = "none"').start()
+    for reason, token in {
+        "not a signed JWT": "hunter2", "(alg) is missing or unsupported": signed_token({"alg": "none"}),
+        "matches alg and kid": signed_token({"alg": "RS256"}), "signature is invalid": signed_token(key="other"),
+        "exp is missing": signed_token(exp=None), "has expired": signed_token(exp=1),
+        "nbf is in the future": signed_token(nbf=time.time() + 300), "auth.jwt.issuer": signed_token(),
+        "auth.jwt.audience": signed_token(iss="us", aud=["mail"]), "auth.jwt.claim": signed_token(iss="us", sub=None),
+        "another domain": signed_token(iss="us", sub="romeo@elsewhere.example"),
+        "another user": signed_token(iss="us", sub="juliet"),
+    }.items():
+        has(await Device(server, "romeo").by_password(token), WRONG)
+        await lab.until(lambda reason=reason: reason in server.log(), reason)
+        assert not any(part in server.log() for part in token.split(".")), server.log()
+
+
+@short
+async def an_unverified_address_does_not_log_in():
+    for setting, accepted in (("", (True, "true")), ('auth.jwt.email_verification = "if-present"', (True, "true", None)),
+                              ('auth.jwt.email_verification = "ignored"', (True, "true", None, False, "false"))):
+        boss = Device(await with_jwt(f'auth.jwt.claim = "email"\n{setting}').start(), "boss")
+        for verified in (True, "true", None, False, "false"):
+            token = signed_token(email=boss.jid, **({} if verified is None else {"email_verified": verified}))
+            has(await boss.by_password(token), "<bound" if verified in accepted else WRONG)
 
 
 @short

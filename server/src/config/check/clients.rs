@@ -45,7 +45,13 @@ impl Check<'_> {
         self.url("general.http_url", &config.general.http_url, WEB);
         self.url("auth.http.url", &auth.http.url, WEB);
         self.url("auth.jwt.jwks_url", &auth.jwt.jwks_url, WEB);
-        self.url("auth.ldap.url", &auth.ldap.url, LDAP);
+        for url in auth.ldap.url.iter().flat_map(|urls| &urls.0) {
+            self.url("auth.ldap.url", &Some(url.clone()), LDAP);
+        }
+        if auth.ldap.attribute_value.matches("{user}").count() != 1 {
+            let wanted = "a pattern that contains {user} once, as \"{user}@{domain}\"";
+            self.fault("auth.ldap.attribute_value".into(), Fault::Malformed { wanted });
+        }
         self.url("modules.push.apns.url", &push.apns.url, WEB);
         self.url("modules.push.fcm.url", &push.fcm.url, WEB);
         for (at, origin) in config.modules.websocket.origins.iter().enumerate() {

@@ -1,0 +1,45 @@
+//! Queries the LDAP and HTTP authentication backends for a user. A login cannot show that a backend rejects this server's
+//! own credentials, because that looks like a wrong password.
+
+use crate::config::{Config, DirectoryKind};
+use crate::directory::external::PATIENCE;
+use crate::plugins;
+use crate::storage::Finding;
+use crate::storage::authenticator::Authenticator;
+
+const CHECK: &str = "authentication";
+/// Either answer is fine, so the user need not exist.
+const USER: &str = "meerkat-doctor";
+
+pub(super) async fn examine(config: &Config) -> Vec<Finding> {
+    let backends = match plugins::open_authenticators(config, PATIENCE) {
+        Ok(backends) => backends,
+        Err(error) => return vec![Finding::failed(CHECK, error, "correct that key")],
+    };
+    let mut findings = Vec::new();
+    for (kind, backend) in backends {
+        let host = config.general.hosts.iter().find(|host| config.directory(host.as_str()) == kind);
+        let Some(host) = host.filter(|_| kind != DirectoryKind::Jwt) else { continue };
+        let finding = tokio::time::timeout(2 * PATIENCE, query(kind, &*backend, host.as_str())).await;
+        findings.push(finding.unwrap_or_else(|_| {
+            Finding::failed(
+                CHECK,
+                format!("auth.{kind}.url: no response"),
+                "check that the service is reachable",
+            )
+        }));
+    }
+    findings
+}
+
+async fn query(kind: DirectoryKind, backend: &dyn Authenticator, domain: &str) -> Finding {
+    if let Err(error) = backend.exists(USER, domain).await {
+        return Finding::failed(CHECK, error.to_string(), format!("check the service and [auth.{kind}]"));
+    }
+    match backend.is_withdrawn(USER, domain).await {
+        Ok(_) => Finding::ok(CHECK, format!("the {kind} backend answers queries for {domain}")),
+        Err(error) => {
+            Finding::warning(CHECK, error.to_string(), "token logins fail for users that get this answer")
+        }
+    }
+}
