@@ -48,13 +48,13 @@ impl AnswerIq for Vcard {
             (Target::Own(account), true) => Answer::later(self.set(account, iq, router)),
             // Section 3.2, whether or not there is such an account.
             (_, true) => Answer::Now(Err(StanzaError::forbidden())),
-            // Section 3.1: one's own that is absent.
+            // Section 3.1 allows an error or an empty vCard. Psi+ shows the error to every new user.
             (Target::Own(account), false) => {
-                Answer::later(self.read(account, iq, router, StanzaError::item_not_found()))
+                Answer::later(self.read(account, iq, router, Ok(Some(Element::new("vCard", ns::VCARD)))))
             }
             // Section 3.3: the same for no card and for no account.
             (Target::Other { account, .. }, false) => {
-                Answer::later(self.read(account, iq, router, StanzaError::service_unavailable()))
+                Answer::later(self.read(account, iq, router, Err(StanzaError::service_unavailable())))
             }
             (Target::Nobody(_) | Target::Server(_) | Target::Service(_), false) => {
                 Answer::Now(Err(StanzaError::service_unavailable()))
@@ -69,10 +69,10 @@ impl Vcard {
         account: &AccountInfo,
         iq: &Iq<'_>,
         router: &Arc<Router>,
-        absent: StanzaError,
+        absent: IqResult,
     ) -> IqResult {
         match &self.pep {
-            Some(pep) => Request::of_iq(pep, iq, router)?.card().await?.ok_or(absent).map(Some),
+            Some(pep) => Request::of_iq(pep, iq, router)?.card().await?.map_or(absent, |card| Ok(Some(card))),
             None => read(account, router, absent).await,
         }
     }
@@ -105,9 +105,9 @@ impl Vcard {
     }
 }
 
-async fn read(account: &AccountInfo, router: &Router, absent: StanzaError) -> IqResult {
+async fn read(account: &AccountInfo, router: &Router, absent: IqResult) -> IqResult {
     let stored = router.store.item(account.number, COLLECTION, KEY).await;
-    let Some(stored) = stored.map_err(|error| stanza_error(&error))? else { return Err(absent) };
+    let Some(stored) = stored.map_err(|error| stanza_error(&error))? else { return absent };
     match Element::parse(&stored) {
         Ok(card) => Ok(Some(card)),
         Err(error) => {
@@ -132,7 +132,7 @@ mod tests {
         server.account("romeo@example.com").await;
         let mut juliet = server.bind("juliet@example.com/balcony").await;
         let mut romeo = server.bind("romeo@example.com/orchard").await;
-        assert_eq!(juliet.ask("get", None, EMPTY).await, "cancel item-not-found");
+        assert_eq!(juliet.ask("get", None, EMPTY).await, EMPTY);
         assert_eq!(romeo.ask("get", Some("juliet@example.com"), EMPTY).await, "cancel service-unavailable");
         assert_eq!(romeo.ask("get", Some("nobody@example.com"), EMPTY).await, "cancel service-unavailable");
 
