@@ -98,6 +98,11 @@ pub fn parse(text: &str, name: &Path, environment: &[(OsString, OsString)]) -> R
     let mut reader = read::Reader::new(problems);
     let mut config = Config::default();
     reader.section(&mut config, &tree, "");
+    // Before `self_service` existed, operators turned it off with `enabled = false`.
+    let is_written = |key| read::is_written(&tree, &["modules", "register", key]);
+    if is_written("enabled") && !is_written("self_service") {
+        config.modules.register.self_service = config.modules.register.enabled;
+    }
 
     let mut problems = reader.problems;
     problems.extend(check::check(&config, &tree));

@@ -71,8 +71,11 @@ settings! {
 settings! {
     /// In-band registration (XEP-0077).
     pub struct Register {
-        /// Whether clients may make accounts. Changing a password and removing one's own account need it too.
+        /// Let clients create accounts without an invitation. Setting this to false explicitly also changes the default of
+        /// `self_service` to false.
         restart enabled: bool = false;
+        /// Let users change their password and delete their account from a client, also while registration is disabled.
+        restart self_service: bool = true;
         /// Whether anybody may make one then; else only those who are invited, who always may.
         new open: bool = true;
         /// Whether those who are not invited must read the digits of a picture (XEP-0158).

@@ -129,6 +129,15 @@ pub(super) fn expanded(node: &Node) -> Cow<'_, Node> {
     parsed.map_or(Cow::Borrowed(node), Cow::Owned)
 }
 
+/// Whether the file or the environment sets the key at this path.
+pub(super) fn is_written(node: &Node, path: &[&str]) -> bool {
+    let Some((name, rest)) = path.split_first() else { return true };
+    match &expanded(node).content {
+        Content::Table(table) => table.get(*name).is_some_and(|node| is_written(node, rest)),
+        _ => false,
+    }
+}
+
 /// The paths of all keys and sections, without indices.
 fn collect_keys(section: &dyn Section, path: &str, known: &mut Vec<String>) {
     for (key, setting) in section.keys().iter().zip(section.settings()) {

@@ -161,6 +161,7 @@ mod tests {
         let server = TestServer::configured(|config| {
             config.modules.vcard.enabled = false;
             config.modules.private.enabled = false;
+            config.modules.register.self_service = false;
         })
         .await;
         server.account("juliet@example.com").await;
@@ -239,7 +240,6 @@ mod tests {
             "<services xmlns='urn:xmpp:extdisco:2'/>",
             "<query xmlns='urn:example:unknown'/>",
             "<query xmlns='urn:xmpp:mam:2'/>",
-            "<query xmlns='jabber:iq:register'/>",
         ];
         for query in absent {
             for to in [None, Some("example.com"), Some("juliet@example.com")] {

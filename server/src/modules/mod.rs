@@ -138,7 +138,7 @@ pub fn install(parts: &Parts) -> Result<ModuleRegistry, Vec<String>> {
     add(on.pep.enabled, Arc::new(vcard4::Vcard4(nodes())));
     add(on.private.enabled, Arc::new(private_xml::PrivateXml { live: live(), pep: pep() }));
     add(
-        on.register.enabled || on.invites.enabled,
+        on.register.enabled || on.register.self_service || on.invites.enabled,
         Arc::new(register::Register::new(live(), parts.directory.clone(), parts.invites.clone())),
     );
     add(

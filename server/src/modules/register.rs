@@ -1,5 +1,5 @@
-//! In-band registration (XEP-0077): accounts for those who have none, a new password, and an end. Off
-//! unless the operator wants it; so many accounts from one address, and no more.
+//! In-band registration (XEP-0077): account creation, password change and account deletion. Creation is
+//! disabled by default, and rate-limited per IP address.
 
 mod captcha;
 mod form;
@@ -15,7 +15,7 @@ use lru::LruCache;
 use parking_lot::Mutex;
 use xmpp_core::{BareJid, Condition, Element, ErrorType, Jid, Stanza, StanzaError, Type, ns};
 
-use crate::config::{Config, Limit};
+use crate::config::{Config, DirectoryKind, Limit};
 use crate::directory::{Directory, DirectoryError};
 use crate::invites::Invites;
 use crate::module_registry::{Module, RegistryBuilder, Scope};
@@ -69,8 +69,12 @@ impl Module for Register {
     }
 
     fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.register(self.clone());
-        if self.live.load().modules.register.enabled {
+        let config = self.live.load_full();
+        let on = &config.modules;
+        if on.register.enabled || on.invites.enabled {
+            host.register(self.clone());
+        }
+        if on.register.self_service {
             host.feature(ns::REGISTER, Scope::Both);
             host.answer_iq(ns::REGISTER, Scope::Both, self);
         }
@@ -204,6 +208,10 @@ impl AnswerIq for Register {
         }
         match Request::read(&iq.query) {
             Err(error) => Answer::Now(Err(error)),
+            Ok(Request::Remove) if !self.may_remove(&jid) => {
+                let why = "the account is managed by an external authentication backend";
+                Answer::Now(Err(StanzaError::not_allowed().with_text(why)))
+            }
             Ok(Request::Remove) => Answer::later(self.remove(jid, iq, router)),
             Ok(Request::Account { username: Some(username), password: Some(password) }) => {
                 Answer::later(self.change_password(jid, username, password))
@@ -215,6 +223,12 @@ impl AnswerIq for Register {
 }
 
 impl Register {
+    /// Deleting an account of an external backend erases only its data: the user could log in again.
+    fn may_remove(&self, jid: &BareJid) -> bool {
+        let config = self.live.load();
+        config.modules.register.enabled || config.directory(jid.domain()) == DirectoryKind::Internal
+    }
+
     async fn change_password(&self, jid: BareJid, username: String, password: String) -> IqResult {
         // Nobody makes a second account, or touches another's, from within a session.
         if BareJid::new(Some(&username), jid.domain()).as_ref() != Ok(&jid) {

@@ -136,3 +136,13 @@ fn bytes_that_are_no_text() {
     let problems = crate::config::parse("", "m.toml".as_ref(), &environment).unwrap_err();
     assert_eq!(problems.to_string(), "MEERKAT__GENERAL__LANGUAGE: general.language: is not UTF-8");
 }
+
+#[test]
+fn disabling_registration_by_variable_disables_self_service() {
+    let self_service =
+        |variables: &[(&str, &str)]| read_with("", variables).unwrap().modules.register.self_service;
+    assert!(self_service(&[]));
+    assert!(self_service(&[("MEERKAT__MODULES__REGISTER__ENABLED", "true")]));
+    assert!(!self_service(&[("MEERKAT__MODULES__REGISTER__ENABLED", "false")]));
+    assert!(!self_service(&[("MEERKAT__MODULES__REGISTER", "{ enabled = false }")]));
+}
