@@ -9,6 +9,7 @@ use xmpp_core::{BareJid, Element, Stanza, date, ns};
 
 use super::Router;
 use super::peers::{PeerReply, PeerRequest};
+use crate::accounts::AccountInfo;
 use crate::session::{Delivery, Put, Session};
 use crate::storage::{MessageId, Saved, StoreError};
 
@@ -99,6 +100,27 @@ impl Router {
                 }
             }
         }
+    }
+
+    /// Removes an account's offline messages; its archive keeps them. Messages that a session has received and not yet
+    /// acknowledged stay (delivery: waits-until-acknowledged).
+    pub async fn purge_backlog(&self, account: &AccountInfo) -> Result<(), StoreError> {
+        // Senders must not be able to prolong the purge.
+        let mut left = self.store.count_waiting(account.number).await? as usize;
+        let held_elsewhere = self.unacknowledged_elsewhere(&account.jid).await;
+        let mut after = MessageId(0);
+        while left > 0 {
+            let page = self.store.waiting(account.number, after, PAGE.min(left)).await?;
+            let Some(last) = page.last() else { break };
+            (after, left) = (last.id, left.saturating_sub(page.len()));
+            let sessions = self.sessions_of(&account.jid);
+            for id in page.iter().map(|waiting| waiting.id) {
+                if !held_elsewhere.contains(&id) && !sessions.iter().any(|s| s.has_unacknowledged(id)) {
+                    self.store.acknowledged(account.number, id);
+                }
+            }
+        }
+        Ok(())
     }
 
     /// What the account's sessions on other nodes hold (delivery: first-willing-session). A node that does not say so in time may
