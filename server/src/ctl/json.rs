@@ -6,6 +6,7 @@ use std::io::{self, Write};
 use serde_json::{Value, json};
 
 use super::failure::Failure;
+use super::terminal::escape;
 use crate::admin::Command;
 
 /// A command's category and name.
@@ -35,11 +36,13 @@ pub fn path(command: &Command) -> Path {
 }
 
 pub fn done(out: &mut impl Write, path: &Path, result: &Value) -> io::Result<()> {
+    let result = escape(&result.to_string());
     writeln!(out, "{}{result}}}}}}}", path.open())
 }
 
 /// The next of a list, of which `before` are printed.
 pub fn item(out: &mut impl Write, path: &Path, before: u64, item: &Value) -> io::Result<()> {
+    let item = escape(&item.to_string());
     match before {
         0 => write!(out, "{}[{item}", path.open()),
         _ => write!(out, ",{item}"),

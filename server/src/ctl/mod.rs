@@ -16,6 +16,7 @@ mod locate;
 mod manual;
 mod password;
 mod print;
+mod terminal;
 
 use std::io::{self, Write};
 use std::path::PathBuf;

@@ -11,6 +11,7 @@ use std::net::SocketAddr;
 use serde::Deserialize;
 use serde_json::Value;
 
+use super::terminal::escape;
 use crate::admin::Command;
 use crate::admin::account::AccountCommand;
 use crate::admin::cluster::{ClusterCommand, MnesiaCommand};
@@ -46,7 +47,7 @@ pub fn item(out: &mut impl Write, command: &Command, item: &Value) -> io::Result
         Command::Domain(_) => typed(item, federation::domain),
         _ => text(item),
     };
-    writeln!(out, "{line}")
+    writeln!(out, "{}", escape(&line))
 }
 
 /// The result of what is not a list.

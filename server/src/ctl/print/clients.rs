@@ -10,5 +10,6 @@ pub fn line(listed: &Value) -> String {
         Value::Bool(is_set) => is_set.then(|| key.clone()),
         _ => (key != "id" && !value.is_null() && value != "").then(|| format!("{key} {}", text(value))),
     });
-    format!("{}  {}", text(&listed["id"]), facts.collect::<Vec<_>>().join(", "))
+    // Clients choose the names of their devices, which must not pass for further lines.
+    format!("{}  {}", text(&listed["id"]), facts.collect::<Vec<_>>().join(", ")).replace('\n', " ")
 }
