@@ -9,7 +9,9 @@ mod cache_switch;
 mod change;
 mod contacts;
 pub mod preferences;
+pub mod privacy;
 mod record;
+pub mod reports;
 pub mod shared;
 
 use std::num::NonZeroUsize;
@@ -27,6 +29,7 @@ use xmpp_core::{BareJid, Jid};
 pub use change::Change;
 pub use contacts::{Contact, Contacts};
 use preferences::Preferences;
+use privacy::{Privacy, Traffic};
 use shared::{Found, SharedAccounts, Stamp};
 
 use crate::config::{Archiving, Config};
@@ -52,6 +55,8 @@ pub struct AccountInfo {
     pub banned: bool,
     /// Its block list (XEP-0191).
     pub blocked: Arc<[Jid]>,
+    /// Its privacy lists (XEP-0016). `None` for an account that has stored none, even if it has a block list.
+    pub privacy: Option<Arc<Privacy>>,
     /// What goes into its archive.
     pub archive: Preferences,
     /// Its devices that can be woken.
@@ -83,6 +88,14 @@ pub trait PeerCaches: Send + Sync {
     fn forget(&self, accounts: Vec<BareJid>) -> Fut<'static, ()>;
     /// Is there any?
     fn are_there(&self) -> bool;
+}
+
+/// The parts of an account that are stored as items.
+#[derive(Default)]
+struct Settings {
+    archive: Preferences,
+    push: Box<[PushDevice]>,
+    privacy: Option<Arc<Privacy>>,
 }
 
 struct Entry {
@@ -228,12 +241,13 @@ impl Accounts {
             Some(account) => {
                 let blocked = self.store.blocked(account.number).await?;
                 let (roster, requests, contacts) = self.roster(jid, account.number).await?;
-                let (archive, push) = self.settings(account.number).await?;
+                let Settings { archive, push, privacy } = self.settings(account.number, &blocked).await?;
                 Some(Arc::new(AccountInfo {
                     number: account.number,
                     jid: account.jid,
                     banned: account.banned.is_some(),
                     blocked: blocked.into(),
+                    privacy,
                     archive,
                     push,
                     requests,
@@ -278,21 +292,24 @@ impl Accounts {
         Ok((roster.version, requests, Contacts::of(roster)))
     }
 
-    /// Most accounts have neither, which one read tells.
-    async fn settings(&self, owner: AccountNumber) -> Result<(Preferences, Box<[PushDevice]>), StoreError> {
-        let (mut archive, mut devices) = Default::default();
+    /// Most accounts have none of them, which one read tells.
+    async fn settings(&self, owner: AccountNumber, blocked: &[Jid]) -> Result<Settings, StoreError> {
+        let mut settings = Settings::default();
         for collection in self.store.collections(owner).await? {
             match collection.as_str() {
                 preferences::COLLECTION => {
-                    archive = Preferences::read(
+                    settings.archive = Preferences::read(
                         &self.store.item(owner, &collection, preferences::KEY).await?.unwrap_or_default(),
                     )
                 }
-                push::COLLECTION => devices = PushRecord::read(&*self.store, owner).await?.devices(),
+                push::COLLECTION => settings.push = PushRecord::read(&*self.store, owner).await?.devices(),
+                privacy::COLLECTION => {
+                    settings.privacy = Privacy::read(&*self.store, owner, blocked).await?.map(Arc::new)
+                }
                 _ => {}
             }
         }
-        Ok((archive, devices))
+        Ok(settings)
     }
 
     fn shard(&self, jid: &BareJid) -> &Mutex<LruCache<BareJid, Entry, RandomState>> {
@@ -323,6 +340,7 @@ impl AccountInfo {
             jid,
             banned: false,
             blocked: Arc::default(),
+            privacy: None,
             archive: Preferences::default(),
             push: Box::default(),
             requests: 0,
@@ -363,21 +381,44 @@ impl AccountInfo {
         self.archive.archives(peer, default, || self.contact(&peer.bare()).is_some())
     }
 
-    /// Is `jid` on the block list? Matched in the order of XEP-0191 section 3: the full address, the
-    /// bare one, the domain with the resource, the domain. One's own account is never blocked.
-    pub fn blocks(&self, jid: &Jid) -> bool {
-        if self.blocked.is_empty() || jid.bare() == self.jid {
-            return false;
-        }
-        self.blocked.iter().any(|entry| {
-            entry.domain() == jid.domain()
-                && match (entry.local(), entry.resource()) {
-                    (None, None) => true,
-                    (Some(_), None) => entry.local() == jid.local(),
-                    (_, Some(_)) => entry == jid,
-                }
-        })
+    /// Whether it has a block list or privacy lists. Without them, nothing is denied.
+    #[inline]
+    pub fn has_filters(&self) -> bool {
+        !self.blocked.is_empty() || self.privacy.is_some()
     }
+
+    /// Whether the account refuses contact with `jid`: by its block list, or by a rule of its default privacy list that
+    /// applies to all stanzas.
+    pub fn blocks(&self, jid: &Jid) -> bool {
+        self.denies(None, Traffic::Other, jid)
+    }
+
+    /// Whether a class of stanzas from or to `peer` is denied for the session with this resource, or with `None` for the
+    /// account. The default privacy list includes the block list.
+    pub fn denies(&self, resource: Option<&str>, traffic: Traffic, peer: &Jid) -> bool {
+        match &self.privacy {
+            Some(privacy) => privacy.denies(self, resource, traffic, peer),
+            None => self.is_on_block_list(peer),
+        }
+    }
+
+    /// One's own account is never blocked.
+    pub fn is_on_block_list(&self, jid: &Jid) -> bool {
+        !self.blocked.is_empty()
+            && jid.bare() != self.jid
+            && self.blocked.iter().any(|entry| covers(entry, jid))
+    }
+}
+
+/// Whether an entry of a block list or privacy list matches `jid` (XEP-0191 section 6): as the full JID, the bare JID,
+/// the domain with the resource, or the domain.
+fn covers(entry: &Jid, jid: &Jid) -> bool {
+    entry.domain() == jid.domain()
+        && match (entry.local(), entry.resource()) {
+            (None, None) => true,
+            (Some(_), None) => entry.local() == jid.local(),
+            (_, Some(_)) => entry == jid,
+        }
 }
 
 #[cfg(test)]

@@ -104,6 +104,10 @@ impl AccountInfo {
     /// What a change of rosters has made of this account. `None`: it does not say, or something else has changed the roster
     /// besides, and the account is to be read.
     fn changed_by(&self, written: &Written) -> Option<AccountInfo> {
+        // The members of roster groups are known only from the whole roster.
+        if self.privacy.as_ref().is_some_and(|privacy| privacy.uses_groups()) {
+            return None;
+        }
         let standing = match written {
             Written::Effects(_, standings) => {
                 standings.iter().find(|standing| standing.owner == self.jid)?.clone()

@@ -1,12 +1,15 @@
 //! An account as it is kept in the cache that nodes share.
 //!
-//! What only its owner reads (names and groups of contacts, passwords) is not in it.
+//! What only its owner reads (names of contacts, groups that no privacy list names, passwords) is not in it.
+
+use std::sync::Arc;
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Jid};
 
 use super::preferences::Preferences;
+use super::privacy::Privacy;
 use super::{AccountInfo, Contact, Contacts};
 use crate::config::Archiving;
 use crate::storage::push::PushDevice;
@@ -36,6 +39,9 @@ struct Account {
     never: Vec<Jid>,
     /// A record of a release without push lacks it, and is not understood: the store is read.
     push: Box<[PushDevice]>,
+    /// Releases without privacy lists omit it. No account has any while their nodes can run.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    privacy: Option<Privacy>,
 }
 
 pub fn write(jid: &BareJid, info: Option<&AccountInfo>) -> Bytes {
@@ -55,6 +61,7 @@ pub fn write(jid: &BareJid, info: Option<&AccountInfo>) -> Bytes {
             always: always.to_vec(),
             never: never.to_vec(),
             push: info.push.clone(),
+            privacy: info.privacy.as_deref().cloned(),
         }
     });
     let record = Record { account };
@@ -84,6 +91,7 @@ pub fn read(jid: &BareJid, record: &[u8]) -> Option<Option<AccountInfo>> {
         blocked: account.blocked.into(),
         archive: Preferences::of_parts(archiving, account.always, account.never),
         push: account.push,
+        privacy: account.privacy.map(Arc::new),
         requests,
         roster: account.roster,
         contacts: Contacts::new(contacts.collect()),
@@ -92,8 +100,6 @@ pub fn read(jid: &BareJid, record: &[u8]) -> Option<Option<AccountInfo>> {
 
 #[cfg(test)]
 mod tests {
-    use std::sync::Arc;
-
     use super::*;
 
     #[test]
@@ -104,8 +110,11 @@ mod tests {
             let jid = BareJid::parse(text).expect("an address");
             Contact { jid, subscription, ask }
         };
+        let privacy = r#"{"groups":{"Capulets":["juliet@example.com"]},"lists":{"default":"a","active":{"orchard":"a"},
+            "lists":{"a":[{"order":1,"allow":false,"subject":{"group":"Capulets"},"traffic":["presence-out"]}]}}}"#;
         let info = AccountInfo {
             banned: true,
+            privacy: Some(Arc::new(serde_json::from_str(privacy).expect("privacy lists"))),
             blocked: Arc::from([address("a@b/c"), address("d")]),
             archive: Preferences::of_parts(Some(Archiving::Roster), vec![address("e@f")], vec![address("g")]),
             requests: 2,

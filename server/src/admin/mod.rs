@@ -22,6 +22,7 @@ pub mod protocol;
 pub mod pubsub;
 mod refusals;
 mod reload;
+pub mod report;
 pub mod roster;
 pub mod s2s;
 pub mod server;
@@ -68,6 +69,9 @@ pub enum Command {
     /// Invitations to make an account: create, list, revoke
     #[command(subcommand)]
     Invite(invite::InviteCommand),
+    /// Spam and abuse reports from users: list, delete
+    #[command(subcommand)]
+    Report(report::ReportCommand),
     /// Contacts of an account: list, add, delete
     #[command(subcommand)]
     Roster(roster::RosterCommand),
@@ -171,6 +175,7 @@ impl Command {
             Command::Session(command) => command.run(admin, output).await,
             Command::Device(command) => command.run(admin, output).await,
             Command::Invite(command) => command.run(admin, output).await,
+            Command::Report(command) => command.run(admin, output).await,
             Command::Roster(command) => command.run(admin, output).await,
             Command::Mam(command) => command.run(admin, output).await,
             Command::Muc(command) => command.run(admin, output).await,

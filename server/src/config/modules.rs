@@ -49,7 +49,7 @@ settings! {
         section carbons: Carbons = Carbons::default();
         /// Clients that say they are not looked at (XEP-0352).
         section csi: Csi = Csi::default();
-        /// Block lists (XEP-0191).
+        /// Block lists (XEP-0191), privacy lists (XEP-0016) and spam reports (XEP-0377); see docs/blocking.md.
         section blocking: Blocking = Blocking::default();
         /// Business cards (XEP-0054).
         section vcard: Vcard = Vcard::default();
@@ -207,10 +207,19 @@ settings! {
 }
 
 settings! {
-    /// Block lists (XEP-0191).
+    /// Block lists (XEP-0191), privacy lists (XEP-0016) and spam reports (XEP-0377).
     pub struct Blocking {
-        /// Whether the module is there.
+        /// Enable block lists, privacy lists and spam reports.
         restart enabled: bool = true;
+        /// Privacy lists that an account may create.
+        now privacy_lists: u32 = 20, in 0..=1_000;
+        /// Items that a privacy list may have in addition to `limits.block_list_items`.
+        now privacy_list_items: u32 = 200, in 0..=10_000;
+        /// Spam reports that are kept for each reporting account. Further reports replace its oldest ones.
+        now reports_per_account: u32 = 100, in 1..=1_000;
+        /// Messages about spam reports that each node sends to `general.admins` in an hour. 0 disables them; reports are
+        /// stored regardless.
+        now report_notifications_per_hour: u32 = 20, in 0..=10_000;
     }
 }
 

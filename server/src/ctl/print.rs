@@ -4,6 +4,7 @@ mod clients;
 mod federation;
 mod muc;
 mod pubsub;
+mod reports;
 
 use std::io::{self, Write};
 use std::net::SocketAddr;
@@ -44,6 +45,7 @@ pub fn item(out: &mut impl Write, command: &Command, item: &Value) -> io::Result
         Command::Muc(_) => typed(item, muc::line),
         Command::Device(_) | Command::Invite(_) => clients::line(item),
         Command::Pubsub(_) => pubsub::line(item),
+        Command::Report(_) => reports::line(item),
         Command::Domain(_) => typed(item, federation::domain),
         _ => text(item),
     };

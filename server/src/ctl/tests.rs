@@ -30,7 +30,7 @@ fn the_commands_are_those_that_scripts_know() {
         account checkUser, account listUsers, account countUsers, account banUser, account unbanUser, \
         account importUsers, account exportData, session listSessions, session countSessions, session kickUser, \
         session kickUserSession, device list, device revoke, invite create, invite list, invite revoke, \
-        roster listContacts, roster addContact, roster deleteContact, \
+        report list, report delete, roster listContacts, roster addContact, roster deleteContact, \
         mam verify, mam purge, mam count, mam cold move, mam cold verify, \
         muc createInstantRoom, muc deleteRoom, muc listRooms, muc listRoomUsers, muc listRoomAffiliations, \
         muc setUserAffiliation, muc setUserRole, muc kickUser, muc inviteUser, muc sendMessageToRoom, \

@@ -236,7 +236,6 @@ mod tests {
         server.account("juliet@example.com").await;
         let mut juliet = server.bind("juliet@example.com/balcony").await;
         let absent = [
-            "<query xmlns='jabber:iq:privacy'/>",
             "<services xmlns='urn:xmpp:extdisco:2'/>",
             "<query xmlns='urn:example:unknown'/>",
             "<query xmlns='urn:xmpp:mam:2'/>",

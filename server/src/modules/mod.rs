@@ -101,7 +101,7 @@ pub fn install(parts: &Parts) -> Result<ModuleRegistry, Vec<String>> {
         parts.directory.has_external(),
         Arc::new(external_accounts::ExternalAccounts(parts.directory.clone())),
     );
-    add(on.blocking.enabled, Arc::new(blocking::Blocking { live: live() }));
+    add(on.blocking.enabled, Arc::new(blocking::Blocking::new(live())));
     add(on.last_activity.enabled, Arc::new(last_activity::LastActivity::default()));
 
     // Stamps.
@@ -167,5 +167,7 @@ pub fn install(parts: &Parts) -> Result<ModuleRegistry, Vec<String>> {
     add(true, Arc::new(subscription::SubscriptionModule { live: live(), invites }));
     add(true, Arc::new(presence::PresenceModule { live: live() }));
     add(true, Arc::new(federated_presence::FederatedPresence::default()));
+    // After presence, whose `on_bound` loads the session's account.
+    add(on.blocking.enabled, Arc::new(blocking::PrivacyModule { live: live() }));
     host.build()
 }

@@ -10,6 +10,7 @@ use xmpp_core::{BareJid, Element, Stanza, date, ns};
 use super::Router;
 use super::peers::{PeerReply, PeerRequest};
 use crate::accounts::AccountInfo;
+use crate::accounts::privacy::Traffic;
 use crate::session::{Delivery, Put, Session};
 use crate::storage::{MessageId, Saved, StoreError};
 
@@ -88,9 +89,13 @@ impl Router {
                     Some(stanza) => stanza,
                     None => continue,
                 };
-                let blocked = info.as_ref().zip(stanza.from.as_ref()).is_some_and(|(i, from)| i.blocks(from));
-                if blocked {
-                    self.store.acknowledged(session.account, waiting.id);
+                if let Some((info, from)) = info.as_ref().zip(stanza.from.as_ref())
+                    && info.denies(session.jid.resource(), Traffic::Message, from)
+                {
+                    // A message that only this session's active list denies is kept for another session.
+                    if info.denies(None, Traffic::Message, from) {
+                        self.store.acknowledged(session.account, waiting.id);
+                    }
                     continue;
                 }
                 let trace = self.tracer.context(&stanza, waiting.time);

@@ -1,5 +1,7 @@
 //! Presence that a change of a block list shows or hides (XEP-0191 sections 3.3 and 3.4).
 
+mod privacy;
+
 use std::sync::Arc;
 
 use cluster::SessionId;
@@ -9,6 +11,7 @@ use super::Router;
 use super::peers::{ANSWERED, PeerRequest};
 use super::presence_broadcast::{PresenceBroadcast, unavailable_from};
 use crate::accounts::AccountInfo;
+use crate::accounts::privacy::Traffic;
 
 /// The change of a block list, as others see it.
 #[derive(Debug, Clone)]
@@ -28,12 +31,31 @@ impl Router {
     pub async fn show_difference(self: &Arc<Self>, before: &AccountInfo, after: &AccountInfo) {
         let account = after.jid.clone();
         let mut sight = VisibilityChange { account, gone: Vec::new(), back: Vec::new(), seen: Vec::new() };
+        // With privacy lists the difference depends on the session, and `apply_visibility` finds it.
+        if before.privacy.is_none() && after.privacy.is_none() {
+            self.compare_block_lists(before, after, &mut sight).await;
+        }
+        let nodes = self.nodes_of(&after.jid);
+        self.request_from_all(&nodes, &PeerRequest::ChangeVisibility(sight.clone()), ANSWERED).await;
+        self.apply_visibility(&sight, after).await;
+    }
+
+    /// Notifies the contacts on other servers, and adds the others to `sight`.
+    async fn compare_block_lists(
+        &self,
+        before: &AccountInfo,
+        after: &AccountInfo,
+        sight: &mut VisibilityChange,
+    ) {
         for contact in after.contacts().iter().filter(|contact| contact.subscription.from()) {
             let remote = contact.jid.jid();
             if !self.is_served(remote.domain()) && before.blocks(&remote) != after.blocks(&remote) {
-                for presence in self.presences(&after.jid.jid(), &remote, true).await {
-                    let gone = presence.from.as_ref().filter(|_| after.blocks(&remote)).map(unavailable_from);
-                    self.notify_remote(gone.unwrap_or(presence).with_to(remote.clone()));
+                let presences = match after.blocks(&remote) {
+                    true => self.available_resources(&after.jid).iter().map(unavailable_from).collect(),
+                    false => self.presences(&after.jid.jid(), &remote, true).await,
+                };
+                for presence in presences {
+                    self.notify_remote(presence.with_to(remote.clone()));
                 }
             }
             for entry in self.cluster.find(&contact.jid).iter() {
@@ -47,9 +69,6 @@ impl Router {
         let seen = after.contacts().iter().filter(|contact| contact.subscription.to());
         let is_back = |jid: &BareJid| before.blocks(&jid.jid()) && !after.blocks(&jid.jid());
         sight.seen = seen.map(|contact| &contact.jid).filter(|jid| is_back(jid)).cloned().collect();
-        let nodes = self.nodes_of(&after.jid);
-        self.request_from_all(&nodes, &PeerRequest::ChangeVisibility(sight.clone()), ANSWERED).await;
-        self.apply_visibility(&sight, after).await;
     }
 
     /// For the account's sessions on this node.
@@ -66,7 +85,9 @@ impl Router {
             showing(&presence.stanza).to_sessions(&sight.back, self);
         }
         for session in &own_sessions {
-            for to in session.forget_directed(|jid| after.blocks(jid)) {
+            Box::pin(self.apply_privacy_change(session)).await;
+            for to in session.forget_directed(|jid| after.denies(session.jid.resource(), Traffic::Other, jid))
+            {
                 Box::pin(self.send(unavailable_from(&session.jid).with_to(to))).await;
             }
         }

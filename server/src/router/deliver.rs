@@ -78,7 +78,9 @@ impl Router {
             return AllGiven::new();
         };
         let is_given = |entry: &&&Entry| match self.locate(entry.session) {
-            SessionLocation::Local(session) => session.put(delivery.clone()) == Put::Put,
+            SessionLocation::Local(session) => {
+                !session.privacy_list_denies(&delivery.stanza) && session.put(delivery.clone()) == Put::Put
+            }
             SessionLocation::Remote(_) => true,
             SessionLocation::Gone => false,
         };

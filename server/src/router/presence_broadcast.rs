@@ -1,5 +1,6 @@
 //! How presence is shown: what one session of an account says of itself, to the available sessions of
 //! other accounts and of its own. Neither side sees whom it blocks (XEP-0191), nor is it seen by them.
+//! Privacy lists (XEP-0016) can deny either direction.
 //!
 //! Nothing here asks a store: each session carries what must be known of its account.
 
@@ -12,6 +13,7 @@ use xmpp_core::{BareJid, Jid, Stanza, Type};
 use super::Router;
 use super::peers::{ANSWERED, PeerMessage, PeerReply, PeerRequest, RemoteSessions, SessionLocation};
 use crate::accounts::AccountInfo;
+use crate::accounts::privacy::Traffic;
 use crate::session::{Delivery, Put, Session};
 use crate::storage::Millis;
 
@@ -49,7 +51,7 @@ impl PresenceBroadcast<'_> {
 
     /// To a contact on another server, or at a component.
     pub fn to_remote(&self, to: &BareJid, router: &Router) {
-        if self.own.is_none_or(|own| !own.blocks(&to.jid())) {
+        if self.is_shown_to(&to.jid()) {
             router.notify_remote(Stanza { to: Some(to.jid()), ..self.stanza.clone() });
         }
     }
@@ -71,7 +73,7 @@ impl PresenceBroadcast<'_> {
                         router.peers.presence.record_directed(&session, self.stanza, router.node);
                     }
                 }
-                SessionLocation::Remote(session) if self.own.is_none_or(|own| !own.blocks(&entry.jid)) => {
+                SessionLocation::Remote(session) if self.is_shown_to(&entry.jid) => {
                     elsewhere.add(session);
                 }
                 _ => {}
@@ -115,7 +117,11 @@ impl PresenceBroadcast<'_> {
     fn is_for(&self, session: &Session) -> bool {
         let info = session.info.load();
         let Some(info) = info.as_deref() else { return false };
-        !info.blocks(self.from) && self.own.is_none_or(|own| !own.blocks(&session.jid))
+        !denies(info, &session.jid, Traffic::PresenceIn, self.from) && self.is_shown_to(&session.jid)
+    }
+
+    fn is_shown_to(&self, viewer: &Jid) -> bool {
+        self.own.is_none_or(|own| !denies(own, self.from, Traffic::PresenceOut, viewer))
     }
 
     fn addressed(&self, to: Jid) -> Arc<Delivery> {
@@ -169,7 +175,7 @@ impl Router {
         for account in contacts.filter(|contact| **contact != own).chain([&own]) {
             for entry in self.cluster.find(account).iter() {
                 let is_shown = entry.session.node == node && entry.presence != Presence::None;
-                if is_shown && info.is_none_or(|info| !info.blocks(&entry.jid)) {
+                if is_shown && info.is_none_or(|info| !denies(info, jid, Traffic::PresenceOut, &entry.jid)) {
                     viewers.push(entry.session.number);
                 }
             }
@@ -226,7 +232,11 @@ impl Router {
     }
 
     pub(super) fn local_presences(&self, to: &Jid, prober: &Jid, subscribed: bool) -> Vec<Stanza> {
-        let sessions = self.sessions_of(&to.bare());
+        let mut sessions = self.sessions_of(&to.bare());
+        sessions.retain(|session| {
+            let info = session.info.load();
+            info.as_deref().is_none_or(|info| !denies(info, &session.jid, Traffic::PresenceOut, prober))
+        });
         if !to.is_full() {
             return sessions.iter().filter_map(|s| Some(s.presence()?.stanza.as_ref().clone())).collect();
         }
@@ -323,7 +333,9 @@ impl Router {
         let presence = session.presence()?;
         let info = session.info.load();
         let info = info.as_deref().filter(|info| info.shows_presence_to(&viewer_info.jid))?;
-        if info.blocks(viewer) || viewer_info.blocks(&session.jid) {
+        if denies(info, &session.jid, Traffic::PresenceOut, viewer)
+            || denies(viewer_info, viewer, Traffic::PresenceIn, &session.jid)
+        {
             return None;
         }
         Some(Stanza { to: Some(viewer_info.jid.jid()), ..presence.stanza.as_ref().clone() })
@@ -333,6 +345,12 @@ impl Router {
 /// That a resource is gone, in the words of its server.
 pub fn unavailable_from(jid: &Jid) -> Stanza {
     Stanza::presence(Type::Unavailable).with_from(jid.clone())
+}
+
+/// Whether the lists of `account` deny this presence for its session `own`.
+#[inline]
+fn denies(account: &AccountInfo, own: &Jid, traffic: Traffic, peer: &Jid) -> bool {
+    account.has_filters() && account.denies(own.resource(), traffic, peer)
 }
 
 fn is_bare_of(full: &Jid, bare: &BareJid) -> bool {

@@ -89,7 +89,7 @@ impl Session {
             (Some(now), Some(told)) => self.wants(Wants::Blocklist) && now.blocked != told.blocked,
             _ => false,
         };
-        self.misses_roster() || misses_blocks()
+        self.misses_roster() || misses_blocks() || self.has_privacy_change()
     }
 
     /// Pushes a change of the block list, if it leads from what the client knows to what there is.

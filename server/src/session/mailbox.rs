@@ -121,7 +121,7 @@ impl Session {
                 break;
             }
             count += 1;
-            if state.record_delivered(delivery) {
+            if !self.privacy_list_denies(&delivery.stanza) && state.record_delivered(delivery) {
                 bytes += delivery.bytes as usize;
                 self.push(&mut state, delivery.clone());
             }

@@ -11,6 +11,7 @@ mod inbound;
 mod lists;
 mod live_buffer;
 mod mailbox;
+mod privacy;
 mod registry;
 pub mod transfer;
 
@@ -43,6 +44,8 @@ pub use registry::Sessions;
 /// presence, and the table is about to be told.
 const TRANSFERRED_IN: u16 = 256;
 const CHANGES_PRESENCE: u16 = 512;
+/// Its account has privacy lists (`privacy.rs`).
+const HAS_PRIVACY_LISTS: u16 = 1 << 15;
 
 /// So many sessions a session remembers that directed presence to it.
 const DIRECTED_FROM: usize = 1024;
@@ -164,6 +167,8 @@ struct State {
     pushed_roster: u64,
     /// Its account with the block list that its client has been told of.
     pushed_blocks: Option<Arc<AccountInfo>>,
+    /// Its account before a change of privacy lists to which its presence has not been adjusted yet.
+    before_privacy_change: Option<Arc<AccountInfo>>,
     /// Who was sent directed presence, to be told of the end (RFC 6121 section 4.6).
     #[allow(clippy::box_collection, reason = "a pointer in every session that directs none")]
     directed: Option<Box<HashSet<Jid>>>,
@@ -302,6 +307,9 @@ impl Session {
         };
         if now.is_some() && state.pushed_blocks.as_ref().is_none_or(is_told) {
             state.pushed_blocks = now.clone();
+        }
+        if let Some(now) = &now {
+            self.record_privacy(&mut state, now);
         }
         self.info.store(now);
     }

@@ -14,6 +14,7 @@ mod import;
 mod lifecycle;
 mod old_clients;
 mod reload;
+mod reports;
 mod rooms;
 mod rosters;
 mod server;

@@ -140,8 +140,28 @@ async fn change(
             // Another node's change, of which this one had not heard, comes to light with it.
             false => router.push_later(&account.jid),
         }
+        // Accounts that have never stored a privacy list get no pushes of that protocol.
+        let default = after.privacy.as_ref().and_then(|privacy| privacy.lists.default.as_ref());
+        if let Some(name) = default.filter(|_| before.blocked != after.blocked) {
+            super::privacy::push(&account.jid, name, router);
+        }
     }
     Ok(None)
+}
+
+/// Pushes the change that an edit of the default privacy list has made to the block list (section 5).
+pub fn push_difference(before: &AccountInfo, after: &AccountInfo, router: &Router) {
+    let (old, new): (BTreeSet<&Jid>, BTreeSet<&Jid>) =
+        (before.blocked.iter().collect(), after.blocked.iter().collect());
+    let push = match (new.is_subset(&old), old.is_subset(&new)) {
+        (true, true) => return,
+        (false, true) => element("block", new.difference(&old).copied()),
+        (true, false) => element("unblock", old.difference(&new).copied()),
+        // A step carries one push. Sessions get these two as they get missed ones.
+        (false, false) => return router.push_later(&after.jid),
+    };
+    let step = Step::Blocks { from: before.blocks_digest(), to: after.blocks_digest() };
+    router.push_to_all(&after.jid, step, &Payload::from_element(&push));
 }
 
 fn items(query: &Element) -> Result<Vec<Jid>, StanzaError> {

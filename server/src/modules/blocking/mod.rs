@@ -1,14 +1,19 @@
 //! Block lists (XEP-0191): what goes to or comes from a blocked address ends here, before it is saved
-//! anywhere (delivery: blocked-before-saving), and each sees the other's presence go.
+//! anywhere (delivery: blocked-before-saving), and each sees the other's presence go. Privacy lists (XEP-0016)
+//! share their data and their enforcement with the block list; spam reports (XEP-0377) arrive in block requests.
 
+mod filter;
 mod list;
+mod privacy;
+mod reports;
 
 use std::sync::Arc;
 
 use arc_swap::ArcSwap;
-use xmpp_core::{Element, ErrorType, Jid, Kind, Stanza, StanzaError, Type, ns};
+use xmpp_core::{Jid, StanzaError, ns};
 
-use crate::accounts::AccountInfo;
+pub use privacy::PrivacyModule;
+
 use crate::config::Config;
 use crate::module_registry::{Module, RegistryBuilder, Scope};
 use crate::router::Router;
@@ -18,7 +23,14 @@ use crate::router::hooks::{
 use crate::session::{Session, Wants};
 
 pub struct Blocking {
-    pub live: Arc<ArcSwap<Config>>,
+    live: Arc<ArcSwap<Config>>,
+    reports: reports::Reports,
+}
+
+impl Blocking {
+    pub fn new(live: Arc<ArcSwap<Config>>) -> Blocking {
+        Blocking { live, reports: reports::Reports::default() }
+    }
 }
 
 impl Module for Blocking {
@@ -31,22 +43,18 @@ impl Module for Blocking {
         host.on_received(self.clone());
         host.on_session(self.clone());
         host.feature(ns::BLOCKING, Scope::Both);
+        for feature in reports::FEATURES {
+            host.feature(feature, Scope::Both);
+        }
         host.answer_iq(ns::BLOCKING, Scope::Account, self);
     }
 }
 
 impl OnSent for Blocking {
     fn on_sent<'a>(&'a self, routed: &'a mut RoutedStanza, router: &'a Arc<Router>) -> Answer<'a, Verdict> {
-        let blocked = is_blocked(&routed.sender_account, &routed.stanza.to, router);
-        Answer::Now(match (blocked, is_answerable(&routed.stanza)) {
-            (false, _) => Verdict::Pass,
-            (true, false) => Verdict::Drop,
-            // Section 3.3: the sender itself is told why.
-            (true, true) => Verdict::Refuse(
-                StanzaError::not_acceptable()
-                    .with_type(ErrorType::Cancel)
-                    .with_extra(Element::new("blocked", ns::BLOCKING_ERRORS)),
-            ),
+        Answer::Now(match &routed.sender_account {
+            Some(account) if account.has_filters() => filter::outbound(account, routed, router),
+            _ => Verdict::Pass,
         })
     }
 }
@@ -57,12 +65,9 @@ impl OnReceived for Blocking {
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
     ) -> Answer<'a, Verdict> {
-        let blocked = is_blocked(&routed.recipient, &routed.stanza.from, router);
-        Answer::Now(match (blocked, is_answerable(&routed.stanza)) {
-            (false, _) => Verdict::Pass,
-            (true, false) => Verdict::Drop,
-            // As if the account were away and nothing were kept for it.
-            (true, true) => Verdict::Refuse(StanzaError::service_unavailable()),
+        Answer::Now(match &routed.recipient {
+            Some(account) if account.has_filters() => filter::inbound(account, &routed.stanza, router),
+            _ => Verdict::Pass,
         })
     }
 }
@@ -89,21 +94,6 @@ impl OnSession for Blocking {
     }
 }
 
-/// The server itself is never blocked, even where its domain is listed.
-fn is_blocked(account: &Option<Arc<AccountInfo>>, other: &Option<Jid>, router: &Router) -> bool {
-    let (Some(account), Some(other)) = (account, other) else { return false };
-    account.blocks(other) && !(other.local().is_none() && router.is_served(other.domain()))
-}
-
-/// No error answers an error, groupchat or presence.
-fn is_answerable(stanza: &Stanza) -> bool {
-    match stanza.kind {
-        Kind::Message => !matches!(stanza.type_, Type::Error | Type::Groupchat),
-        Kind::Iq => matches!(stanza.type_, Type::Get | Type::Set),
-        Kind::Presence => false,
-    }
-}
-
 impl AnswerIq for Blocking {
     fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
         let account = match iq.own(StanzaError::forbidden()) {
@@ -113,7 +103,11 @@ impl AnswerIq for Blocking {
         let limit = self.live.load().limits.block_list_items;
         match (iq.is_set, iq.query.name()) {
             (false, "blocklist") => Answer::later(list::get(account, iq, router)),
-            (true, "block") => Answer::later(list::block(account, &iq.query, limit, router)),
+            (true, "block") => Answer::later(async move {
+                list::block(account, &iq.query, limit, router).await?;
+                self.reports.submit(account, &iq.query, &self.live.load_full(), router).await;
+                Ok(None)
+            }),
             (true, "unblock") => Answer::later(list::unblock(account, &iq.query, router)),
             _ => Answer::Now(Err(StanzaError::bad_request())),
         }

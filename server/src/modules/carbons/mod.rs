@@ -106,7 +106,9 @@ impl Carbons {
             !has_it && !sent_it
         });
         // It will be given what waits, when it becomes available.
-        copies.retain(|session| !waits || session.wants(Wants::Presence));
+        copies.retain(|session| {
+            (!waits || session.wants(Wants::Presence)) && !session.privacy_list_denies(delivered.sent)
+        });
         give(&copies, Direction::Received, delivered.stanza, delivered.time, delivered.original);
         from_itself
     }

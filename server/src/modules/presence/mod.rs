@@ -10,6 +10,7 @@ use arc_swap::ArcSwap;
 use cluster::{ClusterError, Presence};
 use xmpp_core::{BareJid, Kind, Stanza, StanzaError, Type, ns};
 
+use crate::accounts::privacy::Traffic;
 use crate::config::Config;
 use crate::module_registry::{Module, RegistryBuilder};
 use crate::router::hooks::{Answer, OnReceived, OnSent, OnSession, RoutedStanza, Verdict};
@@ -204,7 +205,8 @@ async fn withdraw(session: &Session, stanza: &Stanza, router: &Arc<Router>) -> O
         let sees_anyway =
             presence.is_some() && info.as_ref().is_some_and(|i| i.shows_presence_to(&to.bare()));
         let sees_successor = successor.as_ref().is_some_and(|successor| successor.has_directed(&to));
-        let blocked = info.as_ref().is_some_and(|info| info.blocks(&to));
+        let blocked =
+            info.as_ref().is_some_and(|info| info.denies(session.jid.resource(), Traffic::Other, &to));
         if !sees_anyway && !sees_successor && !blocked {
             Box::pin(router.send(Stanza { to: Some(to), ..stanza.clone() })).await;
         }

@@ -242,13 +242,7 @@ impl Listener {
                 return true;
             }
         };
-        if session
-            .info
-            .load()
-            .as_deref()
-            .zip(message.from.as_ref())
-            .is_some_and(|(account, from)| account.blocks(from))
-        {
+        if session.denies(message) {
             return true;
         }
         let is_taken = session.offer(std::slice::from_ref(&notice.delivery)) == 1;

@@ -252,7 +252,7 @@ fn show_presence(router: &Router, stanza: &Stanza, time: Millis, to: &[Number]) 
     // Sessions of one account stand together, and share it.
     let mut last: Option<Arc<Delivery>> = None;
     for session in to.iter().filter_map(|number| router.session_numbered(*number)) {
-        if !session.is_available() || session.info.load().is_none() || blocks(&session, stanza) {
+        if !session.is_available() || session.info.load().is_none() || session.denies(stanza) {
             continue;
         }
         let bare = session.jid.to_bare();
@@ -265,16 +265,11 @@ fn show_presence(router: &Router, stanza: &Stanza, time: Millis, to: &[Number]) 
     }
 }
 
-fn blocks(session: &Session, stanza: &Stanza) -> bool {
-    let info = session.info.load();
-    info.as_deref().zip(stanza.from.as_ref()).is_some_and(|(info, from)| info.blocks(from))
-}
-
 fn is_for(session: &Session, stanza: &Stanza, only: Audience) -> bool {
     match only {
         Audience::All => true,
-        Audience::Interested => session.wants(Wants::Roster) && !blocks(session, stanza),
-        Audience::NotBlocking => !blocks(session, stanza),
+        Audience::Interested => session.wants(Wants::Roster) && !session.denies(stanza),
+        Audience::NotBlocking => !session.denies(stanza),
         Audience::Directed => stanza.from.as_ref().is_some_and(|from| session.has_directed(from)),
     }
 }

@@ -71,10 +71,12 @@ impl Router {
         is_for: impl Fn(&Session) -> bool,
         only: Audience,
     ) {
+        let is_denied =
+            |session: &Session| only != Audience::All && session.privacy_list_denies(&delivery.stanza);
         let mut elsewhere = RemoteSessions::default();
         for entry in entries {
             match self.locate(entry.session) {
-                SessionLocation::Local(session) if is_for(&session) => {
+                SessionLocation::Local(session) if is_for(&session) && !is_denied(&session) => {
                     if delivery.stanza.kind == Kind::Presence {
                         self.record_presence(&session, &delivery.stanza, self.node);
                     }

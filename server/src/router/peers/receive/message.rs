@@ -5,7 +5,7 @@ use std::sync::Arc;
 use smallvec::SmallVec;
 use xmpp_core::BareJid;
 
-use super::{PeerReceiver, blocks};
+use super::PeerReceiver;
 use crate::router::Router;
 use crate::router::hooks::{Delivered, Given, RecipientSide, SenderSide};
 use crate::router::peers::RemoteDelivery;
@@ -124,7 +124,7 @@ fn put(
     delivery: &Arc<Delivery>,
 ) -> Outcome {
     let Some(session) = session else { return Outcome::Gone };
-    if blocks(&session, &message.sent) {
+    if session.denies(&message.sent) {
         return Outcome::Blocked;
     }
     // It was long under way, behind a partition, and may have been given out of the store since
