@@ -22,6 +22,7 @@ use crate::directory::{self, AccountList, ListParts};
 /// processors has something to do for most of it.
 const PART_BYTES: RangeInclusive<usize> = 1024..=64 * 1024;
 const FIRST_PART_BYTES: usize = 4 * 1024;
+const AMBIGUOUS_PASSWORD: &str = "the password begins or ends with white space; remove it, or put the password in double quotes to keep it";
 
 pub fn import(
     file: &FilePath,
@@ -30,7 +31,7 @@ pub fn import(
     path: &Path,
     out: &mut impl Write,
 ) -> Result<ExitCode, Failure> {
-    let AccountList { csv, has_keys } = read(file)?;
+    let AccountList { csv, has_keys, ambiguous_lines } = read(file)?;
     let mut connection = Connection::open(socket)?;
     let mut bar = if json { None } else { Bar::on_terminal(csv.len()) };
     let mut imported = Imported::default();
@@ -55,6 +56,9 @@ pub fn import(
         }
     }
     drop(bar);
+    let ambiguous = |line| RefusedRow { line, message: AMBIGUOUS_PASSWORD.to_owned() };
+    imported.refused.extend(ambiguous_lines.into_iter().map(ambiguous));
+    imported.refused.sort_by_key(|row| row.line);
     finish(&imported, json, path, out)
 }
 

@@ -79,8 +79,19 @@ fn names_fields(fields: &[String]) -> bool {
     matches!(names.as_slice(), ["jid", "password"] | ["user", "domain", "password"])
 }
 
+/// A field as it was written.
+pub(super) struct Cell {
+    pub text: String,
+    pub is_quoted: bool,
+}
+
 /// The fields of the first row, and what is behind its line break.
 pub(super) fn take_row(text: &str, separator: char) -> Result<(Vec<String>, &str), RowError> {
+    let (cells, behind) = take_cells(text, separator)?;
+    Ok((cells.into_iter().map(|cell| cell.text).collect(), behind))
+}
+
+pub(super) fn take_cells(text: &str, separator: char) -> Result<(Vec<Cell>, &str), RowError> {
     let mut fields = Vec::new();
     let mut rest = text;
     loop {
@@ -97,11 +108,13 @@ pub(super) fn take_row(text: &str, separator: char) -> Result<(Vec<String>, &str
 }
 
 /// One field, and what is behind it, from its separator or line break on.
-fn take_field(text: &str, separator: char) -> Result<(String, &str), RowError> {
-    let Some(mut quoted) = text.strip_prefix('"') else {
+fn take_field(text: &str, separator: char) -> Result<(Cell, &str), RowError> {
+    // People type spaces around a quoted field.
+    let is_padding = |char: char| char.is_whitespace() && ![separator, '\r', '\n'].contains(&char);
+    let Some(mut quoted) = text.trim_start_matches(is_padding).strip_prefix('"') else {
         let end = text.find([separator, '\n']).unwrap_or(text.len());
         let end = if text[..end].ends_with('\r') { end - 1 } else { end };
-        return Ok((text[..end].to_owned(), &text[end..]));
+        return Ok((Cell { text: text[..end].to_owned(), is_quoted: false }, &text[end..]));
     };
     let mut field = String::new();
     loop {
@@ -112,7 +125,9 @@ fn take_field(text: &str, separator: char) -> Result<(String, &str), RowError> {
                 field.push('"');
                 quoted = more;
             }
-            None => return Ok((field, behind)),
+            None => {
+                return Ok((Cell { text: field, is_quoted: true }, behind.trim_start_matches(is_padding)));
+            }
         }
     }
 }

@@ -2,7 +2,7 @@
 //! on its line, so that what is said of a line is true.
 
 use super::keys;
-use super::rows::take_row;
+use super::rows::{Cell, take_cells, take_row};
 use crate::saved_text;
 
 /// A title may stand above the names of the columns.
@@ -25,6 +25,8 @@ pub struct AccountList {
     pub csv: String,
     /// Each row is `user,domain,password,keys` instead (see `ListPart::has_keys`).
     pub has_keys: bool,
+    /// The lines left out of `csv` because white space around the password may or may not belong to it.
+    pub ambiguous_lines: Vec<usize>,
 }
 
 pub fn cleaned(bytes: &[u8]) -> Result<AccountList, TableError> {
@@ -40,20 +42,26 @@ pub fn cleaned(bytes: &[u8]) -> Result<AccountList, TableError> {
     };
     let columns = Columns::of(&text, said)?;
     let mut cleaned = String::with_capacity(text.len());
-    let (mut rest, mut number) = (text.as_str(), 0);
+    let (mut rest, mut number, mut line) = (text.as_str(), 0, 1);
+    let mut ambiguous_lines = Vec::new();
     while !rest.is_empty() {
-        let (row, behind) = match take_row(rest, columns.separator) {
-            Ok((fields, behind)) => (columns.row(fields, number), behind),
+        let (row, behind) = match take_cells(rest, columns.separator) {
+            Ok((_, behind)) if number < columns.above => (None, behind),
+            Ok((cells, behind)) => {
+                let fields = columns.without_padding(cells);
+                ambiguous_lines.extend(fields.is_none().then_some(line));
+                (fields.and_then(|fields| columns.row(fields)), behind)
+            }
             // It is refused with its line, and the next one gets its chance.
-            Err(_) => (Some("\"\" ".to_owned()), rest.split_once('\n').map_or("", |(_, behind)| behind)),
+            Err(_) => (Some("\"\"?".to_owned()), rest.split_once('\n').map_or("", |(_, behind)| behind)),
         };
         let row = row.unwrap_or_default();
         let lines = rest[..rest.len() - behind.len()].matches('\n').count();
         cleaned.push_str(&row);
         (row.matches('\n').count()..lines).for_each(|_| cleaned.push('\n'));
-        (rest, number) = (behind, number + 1);
+        (rest, number, line) = (behind, number + 1, line + lines);
     }
-    Ok(AccountList { csv: cleaned, has_keys: matches!(columns.order, Order::Keys(_)) })
+    Ok(AccountList { csv: cleaned, has_keys: matches!(columns.order, Order::Keys(_)), ambiguous_lines })
 }
 
 /// What separates the columns, and which of them is what.
@@ -127,9 +135,39 @@ impl Columns {
         }
     }
 
-    /// Nothing where the row is no account's: empty, or above the accounts.
-    fn row(&self, fields: Vec<String>, number: usize) -> Option<String> {
-        if number < self.above || fields.iter().all(|field| field.trim().is_empty()) {
+    /// Removes the white space before an unquoted password if the row has the same after its other separators, as in
+    /// `anna, localhost, secret`. `None`: the password has other white space around it.
+    fn without_padding(&self, cells: Vec<Cell>) -> Option<Vec<String>> {
+        let mut fields: Vec<String> = cells.iter().map(|cell| cell.text.clone()).collect();
+        let Some(column) = self.password_column(&fields) else { return Some(fields) };
+        let Some(Cell { text, is_quoted: false }) = cells.get(column) else { return Some(fields) };
+        let padding = |text: &str| text.len() - text.trim_start().len();
+        let is_padded_alike = cells.iter().enumerate().skip(1).any(|(at, other)| {
+            at != column && !other.text.trim().is_empty() && padding(&other.text) == padding(text)
+        });
+        let (password, unpadded) =
+            (text.trim(), if is_padded_alike { text.trim_start() } else { text.as_str() });
+        if !password.is_empty() && password != unpadded {
+            return None;
+        }
+        password.clone_into(&mut fields[column]);
+        Some(fields)
+    }
+
+    /// `None` also for a row with the wrong number of fields, which is refused for that.
+    fn password_column(&self, fields: &[String]) -> Option<usize> {
+        match &self.order {
+            Order::Usual => {
+                Some(accounts_fields(fields.to_vec()).len() - 1).filter(|last| matches!(last, 1 | 2))
+            }
+            Order::Other(order) => order.last().copied(),
+            Order::Keys(columns) => columns.password,
+        }
+    }
+
+    /// `None`: the row is empty.
+    fn row(&self, fields: Vec<String>) -> Option<String> {
+        if fields.iter().all(|field| field.trim().is_empty()) {
             return None;
         }
         let fields = match &self.order {
@@ -253,7 +291,7 @@ mod tests {
     const CLEAN: &str = "romeo,localhost,art thou\njuliet,localhost,\"a,b;c\"\n";
 
     fn clean(text: &str) -> String {
-        let AccountList { csv, has_keys } = cleaned(text.as_bytes()).unwrap();
+        let AccountList { csv, has_keys, .. } = cleaned(text.as_bytes()).unwrap();
         assert!(!has_keys, "{text:?}");
         csv.trim_start_matches('\n').to_owned()
     }
@@ -350,7 +388,7 @@ mod tests {
     #[test]
     fn lines_keep_their_numbers() {
         let text = "user;domain;password\n\nromeo;localhost;\"1\n2\"\nbad;\"row\nlast;localhost;x";
-        assert_eq!(clean(text), "romeo,localhost,\"1\n2\"\n\"\" \nlast,localhost,x");
+        assert_eq!(clean(text), "romeo,localhost,\"1\n2\"\n\"\"?\nlast,localhost,x");
         assert_eq!(cleaned(text.as_bytes()).unwrap().csv.lines().nth(2), Some("romeo,localhost,\"1"));
     }
 

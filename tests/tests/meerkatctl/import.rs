@@ -168,3 +168,22 @@ fn a_hash_without_keys_is_reported() {
     Client::login(server.client_port(), "romeo", "orchard");
     assert!(server.log().contains("keys were added to those of a password"), "{}", server.log());
 }
+
+#[test]
+fn white_space_never_enters_a_password_silently() {
+    let server = Server::start();
+    let csv = "anna, localhost, secret1\nben, localhost, \"a, b\" \ncara,localhost,\" kept \"\n\
+               dan@localhost, unclear\neve,localhost,unclear \nfay,localhost,unclear\u{a0}\ngus, localhost,  unclear\n";
+    let said = server.ctl_with_input(&["account", "importUsers"], csv);
+    assert_eq!((said.code, said.out.as_str()), (1, "3 accounts were made\n"));
+    for line in 4..=7 {
+        let message = format!("line {line}: the password begins or ends with white space");
+        assert!(said.error.contains(&message), "{}", said.error);
+    }
+    let reordered = "Domain; Password; User\nlocalhost; secret2; hal\n";
+    server.ctl_with_input(&["account", "importUsers"], reordered).done();
+    for (user, password) in [("anna", "secret1"), ("ben", "a, b"), ("cara", " kept "), ("hal", "secret2")] {
+        let check = ["account", "checkPassword", "--user", &format!("{user}@localhost")];
+        server.ctl_with_input(&check, &format!("{password}\n")).done();
+    }
+}
