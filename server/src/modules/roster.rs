@@ -13,7 +13,10 @@ use crate::router::account_changes::{item_element, push_payload, removed_element
 use crate::router::hooks::{Answer, AnswerIq, Iq, IqResult, OnSession, Target};
 use crate::router::{Router, stanza_error};
 use crate::session::{Put, Session, Wants};
-use crate::storage::{AccountNumber, Roster, RosterChange, RosterVersion, StoreError, Write};
+use crate::storage::subscription::Effect;
+use crate::storage::{
+    AccountNumber, Roster, RosterChange, RosterItem, RosterVersion, StoreError, Subscription, Write,
+};
 use crate::telemetry::bound::Bound;
 use crate::telemetry::metrics::Metrics;
 
@@ -66,7 +69,7 @@ impl AnswerIq for RosterModule {
         };
         match iq.is_set {
             _ if iq.query.name() != "query" => Answer::Now(Err(StanzaError::bad_request())),
-            true => Answer::later(self.set(account, &iq.query, router)),
+            true => Answer::later(self.set(account, iq, router)),
             false => Answer::later(get(account, iq, router)),
         }
     }
@@ -166,24 +169,36 @@ impl News {
 }
 
 impl RosterModule {
-    async fn set(&self, account: &AccountInfo, query: &Element, router: &Arc<Router>) -> IqResult {
-        let change = parse(query, &self.live.load().limits, &router.metrics)?;
+    async fn set(&self, account: &AccountInfo, iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
+        let change = parse(&iq.query, &self.live.load().limits, &router.metrics)?;
         let own = account.jid.clone();
         let done = match change {
             Change::Set { contact, name, groups } => {
                 let limit = self.live.load().limits.roster_items;
-                let write = Write::SetRosterItem { owner: account.number, contact, name, groups, limit };
-                router.change_rosters(&[own], write).await
+                let known = account.contact(&contact);
+                let before = known.map_or(Subscription::None, |known| known.subscription);
+                match self.gateway_subscription(iq, &contact, router)?.filter(|wanted| *wanted != before) {
+                    Some(subscription) => {
+                        let ask = known.is_some_and(|known| known.ask);
+                        let item = RosterItem { name, groups, subscription, ask, ..RosterItem::new(contact) };
+                        put_item(account, item, before, limit, router).await
+                    }
+                    None => {
+                        let write =
+                            Write::SetRosterItem { owner: account.number, contact, name, groups, limit };
+                        router.change_rosters(&[own], write).await.map(drop)
+                    }
+                }
             }
             Change::Remove(contact) => {
                 let contact_is_local = router.is_served(contact.domain());
                 let accounts = [own.clone(), contact.clone()];
                 let write = Write::RemoveRosterItem { owner: own, contact, contact_is_local };
-                router.change_rosters(&accounts, write).await
+                router.change_rosters(&accounts, write).await.map(drop)
             }
         };
         match done {
-            Ok(_) => Ok(None),
+            Ok(()) => Ok(None),
             Err(StoreError::Conflict(_)) => Err(StanzaError::item_not_found()),
             Err(StoreError::Full(why)) => {
                 router.metrics.refused(Bound::RosterItems);
@@ -192,6 +207,49 @@ impl RosterModule {
             Err(error) => Err(stanza_error(&error)),
         }
     }
+
+    /// The subscription that a privileged component (XEP-0356) sets for a contact at one of its own domains. The XEP
+    /// leaves this open; Slidge and Spectrum 2 rely on it, and send no subscription request after such a set.
+    fn gateway_subscription(
+        &self,
+        iq: &Iq<'_>,
+        contact: &BareJid,
+        router: &Router,
+    ) -> Result<Option<Subscription>, StanzaError> {
+        let config = self.live.load();
+        let component = config.component(contact.domain()).filter(|_| !router.is_served(contact.domain()));
+        if component.is_none_or(|component| component.name.as_str() != iq.from.bare_str()) {
+            return Ok(None);
+        }
+        let item = iq.query.find("item", ns::ROSTER);
+        let Some(value) = item.and_then(|item| item.attribute("subscription")) else { return Ok(None) };
+        let all = [Subscription::None, Subscription::To, Subscription::From, Subscription::Both];
+        let subscription = all.into_iter().find(|subscription| subscription.as_str() == value);
+        subscription.map(Some).ok_or_else(|| {
+            StanzaError::bad_request().with_text("the subscription must be none, to, from, both or remove")
+        })
+    }
+}
+
+/// Stores an item with its subscription. A contact that gains or loses the right to see the account's presence is
+/// notified, as in sections 3.1.5 and 3.2.2.
+async fn put_item(
+    account: &AccountInfo,
+    item: RosterItem,
+    before: Subscription,
+    limit: u32,
+    router: &Arc<Router>,
+) -> Result<(), StoreError> {
+    let (from, to) = (account.jid.clone(), item.contact.clone());
+    let effect = match (before.from(), item.subscription.from()) {
+        (false, true) => Some(Effect::SendPresence { from, to }),
+        (true, false) => Some(Effect::SendUnavailable { from, to }),
+        _ => None,
+    };
+    let write = Write::PutRosterItem { owner: account.number, item, limit };
+    router.change_rosters(std::slice::from_ref(&account.jid), write).await?;
+    router.apply_effects(effect.into_iter().collect()).await;
+    Ok(())
 }
 
 /// What a client wants of its roster.
