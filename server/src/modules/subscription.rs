@@ -97,8 +97,8 @@ impl SubscriptionModule {
             return Verdict::Done;
         }
         let (sender, recipient) = (from.bare(), to.bare());
-        let request = match request(verb, stanza, &sender, &recipient) {
-            Ok(request) => request,
+        let whole = match encode(verb, stanza, &sender, &recipient) {
+            Ok(whole) => whole,
             Err(error) => return Verdict::Refuse(error),
         };
         // XEP-0191: for whom is blocked, it is as if nothing had arrived.
@@ -116,7 +116,7 @@ impl SubscriptionModule {
             from: sender.clone(),
             to: recipient.clone(),
             verb,
-            stanza: request,
+            stanza: whole,
             limits: self.limits(),
         };
         match router.change_rosters(&[sender, recipient], write).await {
@@ -166,15 +166,13 @@ fn verb(stanza: &Stanza) -> Option<Verb> {
     }
 }
 
-/// The request as it is delivered and kept: whole, and from bare address to bare address (section 3.1.2).
-fn request(verb: Verb, stanza: &Stanza, from: &BareJid, to: &BareJid) -> Result<Bytes, StanzaError> {
-    if verb != Verb::Subscribe {
-        return Ok(Bytes::new());
-    }
-    let request = Stanza { from: Some(from.jid()), to: Some(to.jid()), ..stanza.clone() };
-    let mut bytes = Vec::with_capacity(request.payload.len_bytes() + 200);
-    request.write(&mut bytes);
-    if bytes.len() > REQUEST_MAX_BYTES {
+/// The presence as it is delivered, and kept if it is a request: whole (RFC 6120 section 8.4), and from bare JID to bare
+/// JID (section 3.1.2).
+fn encode(verb: Verb, stanza: &Stanza, from: &BareJid, to: &BareJid) -> Result<Bytes, StanzaError> {
+    let presence = Stanza { from: Some(from.jid()), to: Some(to.jid()), ..stanza.clone() };
+    let mut bytes = Vec::with_capacity(presence.payload.len_bytes() + 200);
+    presence.write(&mut bytes);
+    if verb == Verb::Subscribe && bytes.len() > REQUEST_MAX_BYTES {
         let text = format!("a subscription request has at most {REQUEST_MAX_BYTES} bytes");
         return Err(StanzaError::policy_violation().with_text(text));
     }

@@ -223,13 +223,13 @@ impl Router {
         from: &BareJid,
         to: &BareJid,
         verb: Verb,
-        request: Option<&[u8]>,
+        sent: Option<&[u8]>,
     ) {
         let is_remote = !self.is_served(to.domain());
         if !is_remote && self.cluster.find(to).is_empty() {
             return;
         }
-        let Some(stanza) = subscription_stanza(from, to, verb, request) else { return };
+        let Some(stanza) = subscription_stanza(from, to, verb, sent) else { return };
         let own = self.accounts.find(from).get().await.ok().flatten();
         if own.as_deref().is_some_and(|own| own.blocks(&to.jid())) {
             return;
@@ -280,20 +280,19 @@ pub fn removed_element(contact: &BareJid) -> Element {
     Element::new("item", ns::ROSTER).attr("jid", contact).attr("subscription", "remove")
 }
 
-/// Presence of a subscription type always has bare addresses (RFC 6121 section 3.1.2). A request comes as it was
-/// sent, with what it carried.
-fn subscription_stanza(from: &BareJid, to: &BareJid, verb: Verb, request: Option<&[u8]>) -> Option<Stanza> {
-    let type_ = match (verb, request) {
-        (Verb::Subscribe, Some(request)) => {
-            let stanza = Stanza::read(request);
-            return stanza
-                .inspect_err(|error| tracing::error!(%from, %to, ?error, "a kept request cannot be read"))
-                .ok();
-        }
-        (Verb::Subscribe, None) => Type::Subscribe,
-        (Verb::Subscribed, _) => Type::Subscribed,
-        (Verb::Unsubscribe, _) => Type::Unsubscribe,
-        (Verb::Unsubscribed, _) => Type::Unsubscribed,
+/// Presence of a subscription type always has bare addresses (RFC 6121 section 3.1.2). It is delivered as it was sent,
+/// unless the server generates it.
+fn subscription_stanza(from: &BareJid, to: &BareJid, verb: Verb, sent: Option<&[u8]>) -> Option<Stanza> {
+    if let Some(sent) = sent {
+        return Stanza::read(sent)
+            .inspect_err(|error| tracing::error!(%from, %to, ?error, "a kept request cannot be read"))
+            .ok();
+    }
+    let type_ = match verb {
+        Verb::Subscribe => Type::Subscribe,
+        Verb::Subscribed => Type::Subscribed,
+        Verb::Unsubscribe => Type::Unsubscribe,
+        Verb::Unsubscribed => Type::Unsubscribed,
     };
     Some(Stanza::presence(type_).with_from(from.jid()).with_to(to.jid()))
 }

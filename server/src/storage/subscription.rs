@@ -34,7 +34,7 @@ pub enum Effect {
     PushRemoved { owner: BareJid, contact: BareJid, version: RosterVersion },
     /// The presence of this subscription type goes from one account to the other: to the available
     /// resources (`subscribe`) or the interested ones (the others) of a local recipient, or to the
-    /// recipient's server. `stanza`: what the request carried, for `Subscribe` only.
+    /// recipient's server. `stanza` is the presence as it was sent, or `None` if the server generates it.
     Deliver { from: BareJid, to: BareJid, verb: Verb, stanza: Option<Bytes> },
     /// `from` sends the current presence of each of its resources to `to` (RFC 6121 section 3.1.5).
     SendPresence { from: BareJid, to: BareJid },
@@ -215,7 +215,7 @@ impl Pair {
         if reply == Verb::Unsubscribed && subscribed_before {
             effects.push(Effect::SendUnavailable { from: to.clone(), to: from.clone() });
         }
-        receive(&mut self.from, &to, reply, stanza, self.limits, effects);
+        receive(&mut self.from, &to, reply, &Bytes::new(), self.limits, effects);
         if reply == Verb::Subscribed {
             effects.push(Effect::SendPresence { from: to, to: from });
         }
@@ -233,7 +233,7 @@ fn receive(
 ) -> Option<Verb> {
     let request = (verb == Verb::Subscribe).then(|| stanza.clone());
     let deliver = |to: &BareJid| {
-        let (from, to, stanza) = (sender.clone(), to.clone(), request.clone());
+        let (from, to, stanza) = (sender.clone(), to.clone(), (!stanza.is_empty()).then(|| stanza.clone()));
         Effect::Deliver { from, to, verb, stanza }
     };
     let side = match &mut party.home {

@@ -28,7 +28,8 @@ fn turn(pair: Pair) -> Pair {
 }
 
 fn send(pair: &mut Pair, verb: Verb) -> Vec<String> {
-    let effects = pair.send(verb, &Bytes::from_static(b"<presence/>")).expect("room in the rosters");
+    let stanza = if verb == Verb::Subscribe { Bytes::from_static(b"<presence/>") } else { Bytes::new() };
+    let effects = pair.send(verb, &stanza).expect("room in the rosters");
     written(&effects)
 }
 
@@ -122,7 +123,7 @@ fn an_answer_of_the_server_does_not_touch_the_askers_own_pending_request() {
     pair.send(Verb::Subscribe, &Bytes::from_static(b"<presence id='hers'/>")).expect("room");
     // Each waits for the other now. Juliet no longer asks; Romeo's request to her stays as it came.
     let effects = pair.send(Verb::Unsubscribe, &Bytes::from_static(b"<presence id='other'/>")).expect("room");
-    assert_eq!(written(&effects), ["push juliet: romeo none #2", "juliet to romeo: unsubscribe"]);
+    assert_eq!(written(&effects), ["push juliet: romeo none #2", "juliet to romeo: unsubscribe as it came"]);
     let kept = item(&pair.from).and_then(|item| item.request.clone());
     assert_eq!(kept.as_deref(), Some(&b"<presence/>"[..]));
 }
