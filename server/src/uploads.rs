@@ -12,6 +12,7 @@
 mod blob_stores;
 mod cleaning;
 mod direct_uploads;
+mod profile;
 mod public_url;
 mod request;
 mod titles;
@@ -35,7 +36,7 @@ use crate::storage::*;
 
 pub use blob_stores::BlobStores;
 pub use public_url::PublicUrl;
-pub use request::{SlotError, SlotRequest};
+pub use request::{SlotError, SlotRequest, Terms};
 pub use titles::{disposition, is_media_type};
 
 /// An upload that has begun may take so long.
@@ -155,13 +156,34 @@ impl Uploads {
         domain: &str,
         request: SlotRequest,
     ) -> Result<Slot, SlotError> {
-        let settings = self.live.load().modules.upload.clone();
-        request.check(settings.max_file_bytes)?;
+        let terms = Terms::of(&self.live.load().modules.upload);
+        self.grant_on(owner, domain, request, terms).await
+    }
+
+    /// As [`Uploads::grant`], with other limits than those of `modules.upload`.
+    pub async fn grant_on(
+        &self,
+        owner: AccountNumber,
+        domain: &str,
+        request: SlotRequest,
+        terms: Terms,
+    ) -> Result<Slot, SlotError> {
+        self.grant_named(owner, domain, request, terms).await.map(|(_, slot)| slot)
+    }
+
+    async fn grant_named(
+        &self,
+        owner: AccountNumber,
+        domain: &str,
+        request: SlotRequest,
+        terms: Terms,
+    ) -> Result<(BlobName, Slot), SlotError> {
+        request.check(terms.max_file_bytes)?;
         // Nobody is to find out with his file in his hand.
         self.places.main().health().await.map_err(SlotError::Store)?;
         let now = self.clock.now();
-        let until = (now / 1000).saturating_add(settings.slot_seconds.into());
-        let kept_until = match settings.expire_after_days {
+        let until = (now / 1000).saturating_add(self.live.load().modules.upload.slot_seconds.into());
+        let kept_until = match terms.expire_after_days {
             Limit::None => None,
             Limit::AtMost(days) => Some(now.saturating_add(days.saturating_mul(DAY))),
         };
@@ -184,12 +206,12 @@ impl Uploads {
         let slot = self.slot(domain, &name, &file, until).await.map_err(SlotError::Store)?;
         let quota = FileQuota {
             since: now.saturating_sub(DAY - 1),
-            files: settings.files_per_day,
-            bytes: settings.bytes_per_day,
+            files: terms.files_per_day,
+            bytes: terms.bytes_per_day,
         };
         let size = file.size;
         match self.store.write(Write::GrantFile { file, quota }).await {
-            Ok(_) => Ok(slot),
+            Ok(_) => Ok((name, slot)),
             Err(StoreError::Full(_)) => Err(self.quota_error(owner, quota, size).await),
             Err(error) => Err(SlotError::Store(error)),
         }

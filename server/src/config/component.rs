@@ -25,6 +25,10 @@ settings! {
         /// Namespaces of IQs that it answers in place of the server (XEP-0355). With names of attributes behind one, as
         /// "urn:xmpp:mam:2 node", it gets only the requests that have them all.
         now delegate: Vec<Delegated> = vec![];
+        /// Upload slots that it may request within 24 hours, if `privileges.upload` is granted.
+        now upload_files_per_day: u64 = 10_000, in 1..=1_000_000;
+        /// The total size of those slots.
+        now upload_bytes_per_day: u64 = 10 << 30, in 1..=1 << 50;
         /// Its rights over accounts (XEP-0356).
         section privileges: Privileges = Privileges::default();
     }
@@ -41,6 +45,8 @@ settings! {
         now presence: PresenceAccess = PresenceAccess::None;
         /// IQs that it may send in an account's name.
         now iq: Tables<IqPrivilege> = Tables::default();
+        /// Allow it to request HTTP upload slots (XEP-0363) in its own name.
+        now upload: bool = false;
     }
 }
 

@@ -131,7 +131,8 @@ impl OnRemote for Privilege {
     /// Section 4.2.
     fn on_component(&self, component: &Component, instance: &Jid, router: &Arc<Router>) {
         let granted = &component.privileges;
-        if *granted == Privileges::default() {
+        // The right to upload is not a privilege of XEP-0356.
+        if *granted == (Privileges { upload: granted.upload, ..Privileges::default() }) {
             return;
         }
         let perm = |access| Element::new("perm", ns::PRIVILEGE).attr("access", access);

@@ -1,6 +1,7 @@
 //! What a client asks for when it asks for a slot, and why it gets none.
 
 use super::titles::{is_media_type, is_title};
+use crate::config::{Limit, Upload};
 use crate::storage::{Millis, StoreError};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -11,6 +12,15 @@ pub struct SlotRequest {
     pub media_type: Option<String>,
     /// It must not be served any more then.
     pub until: Option<Millis>,
+}
+
+/// The limits under which a slot is granted.
+#[derive(Debug, Clone, Copy)]
+pub struct Terms {
+    pub max_file_bytes: u64,
+    pub files_per_day: u64,
+    pub bytes_per_day: u64,
+    pub expire_after_days: Limit,
 }
 
 /// Why there is no slot.
@@ -30,6 +40,14 @@ pub enum SlotError {
         retry: Option<Millis>,
     },
     Store(StoreError),
+}
+
+impl Terms {
+    /// The terms of an account's ordinary files.
+    pub fn of(settings: &Upload) -> Terms {
+        let Upload { max_file_bytes, files_per_day, bytes_per_day, expire_after_days, .. } = *settings;
+        Terms { max_file_bytes, files_per_day, bytes_per_day, expire_after_days }
+    }
 }
 
 impl SlotRequest {

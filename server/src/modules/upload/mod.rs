@@ -13,12 +13,16 @@ use crate::config::Config;
 use crate::module_registry::{Identity, Module, RegistryBuilder, Service, info};
 use crate::router::hooks::{Answer, AnswerIq, Iq, IqResult, Target};
 use crate::router::{Router, stanza_error};
+use crate::storage::AccountNumber;
 use crate::telemetry::bound::Bound;
-use crate::uploads::{Slot, SlotError, SlotRequest, Uploads};
+use crate::uploads::{Slot, SlotError, SlotRequest, Terms, Uploads};
 
 const NAME: &str = "HTTP File Upload";
-const PURPOSES: [&str; 2] =
-    ["urn:xmpp:http:upload:purpose:0#message", "urn:xmpp:http:upload:purpose:0#ephemeral"];
+const PURPOSES: [&str; 3] = [
+    "urn:xmpp:http:upload:purpose:0#message",
+    "urn:xmpp:http:upload:purpose:0#profile",
+    "urn:xmpp:http:upload:purpose:0#ephemeral",
+];
 
 pub struct Upload {
     pub live: Arc<ArcSwap<Config>>,
@@ -73,20 +77,50 @@ impl Upload {
 
     /// Section 4.
     async fn slot(&self, iq: &Iq<'_>, domain: &str, router: &Router) -> IqResult {
-        let from: BareJid = iq.from.bare();
-        let forbidden =
-            || StanzaError::forbidden().with_text("Only accounts of this domain may upload files");
-        if from.domain() != domain {
-            return Err(forbidden());
-        }
-        let account = router.accounts.find(&from).get().await.map_err(|error| stanza_error(&error))?;
-        let account = account.ok_or_else(forbidden)?;
+        let (owner, terms) = self.owner(&iq.from.bare(), domain, router).await?;
         let request = request::read(&iq.query)?;
-        match self.uploads.grant(account.number, domain, request).await {
-            Ok(slot) => Ok(Some(element(&slot))),
-            Err(error) => Err(refusal(&error, router)),
-        }
+        let slot = match request::is_for_profile(&iq.query) {
+            true => self.uploads.grant_profile(owner, domain, request, terms).await,
+            false => self.uploads.grant_on(owner, domain, request, terms).await,
+        };
+        slot.map(|slot| Some(element(&slot))).map_err(|error| refusal(&error, router))
     }
+
+    /// The account that will own the requester's file, and the limits that apply to it.
+    async fn owner(
+        &self,
+        requester: &BareJid,
+        domain: &str,
+        router: &Router,
+    ) -> Result<(AccountNumber, Terms), StanzaError> {
+        let config = self.live.load_full();
+        let terms = Terms::of(&config.modules.upload);
+        let forbidden = |text: &str| StanzaError::forbidden().with_text(text);
+        // Only the component itself has the right: the other addresses of a gateway stand for strangers.
+        let component =
+            config.components_of(domain).find(|component| component.name.as_str() == requester.as_str());
+        if let Some(component) = component {
+            let owner = component_owner(requester).filter(|_| component.privileges.upload);
+            let owner = owner.ok_or_else(|| forbidden("privileges.upload is not granted for this domain"))?;
+            let owner = router.reserved_account(&owner).await.map_err(|error| stanza_error(&error))?;
+            let (files_per_day, bytes_per_day) =
+                (component.upload_files_per_day, component.upload_bytes_per_day);
+            return Ok((owner, Terms { files_per_day, bytes_per_day, ..terms }));
+        }
+        let account = match requester.domain() == domain {
+            true => router.accounts.find(requester).get().await.map_err(|error| stanza_error(&error))?,
+            false => None,
+        };
+        let account = account.ok_or_else(|| forbidden("Only accounts of this domain may upload files"))?;
+        Ok((account.number, terms))
+    }
+}
+
+/// The internal account that owns a component's files. The account of its route would not do: that one is removed
+/// when the component is not used for a month.
+fn component_owner(component: &BareJid) -> Option<BareJid> {
+    let name = idna::domain_to_ascii(component.domain()).ok()?;
+    BareJid::new(Some(&format!("uploads,{name}")), cluster::RESERVED_DOMAIN).ok()
 }
 
 fn element(slot: &Slot) -> Element {

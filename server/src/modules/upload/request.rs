@@ -21,12 +21,19 @@ pub fn read(request: &Element) -> Result<SlotRequest, StanzaError> {
     })
 }
 
+pub fn is_for_profile(request: &Element) -> bool {
+    purpose(request).is_some_and(|purpose| purpose.name() == "profile")
+}
+
+fn purpose(request: &Element) -> Option<&Element> {
+    request.elements().find(|element| element.ns() == ns::UPLOAD_PURPOSE)
+}
+
 /// What it is for. Without a word it is a message's; a purpose with other promises than ours is refused.
 fn until(request: &Element) -> Result<Option<u64>, StanzaError> {
-    let mut purposes = request.elements().filter(|element| element.ns() == ns::UPLOAD_PURPOSE);
-    let Some(purpose) = purposes.next() else { return Ok(None) };
+    let Some(purpose) = purpose(request) else { return Ok(None) };
     match purpose.name() {
-        "message" => Ok(None),
+        "message" | "profile" => Ok(None),
         "ephemeral" => {
             let until = purpose.attribute("expire-before").and_then(parse_utc);
             let bad =
