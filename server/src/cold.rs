@@ -22,6 +22,7 @@ mod reading;
 mod rewriting;
 mod rooms;
 mod store;
+mod tombstones;
 mod verify;
 
 use std::sync::Arc;

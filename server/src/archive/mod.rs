@@ -2,6 +2,7 @@
 
 mod page;
 mod query;
+pub mod reference;
 pub mod rsm;
 
 use std::sync::Arc;
@@ -14,6 +15,10 @@ use crate::router::{Router, stanza_error};
 use crate::session::{Delivery, Put, Session};
 use crate::storage::archive::{End, Filter};
 use crate::storage::{AccountNumber, Fut};
+
+/// The namespace of XEP-0313 up to version 0.5, which apps written for MongooseIM use. Its queries are a subset of the
+/// current ones.
+pub const MAM_1: &str = "urn:xmpp:mam:1";
 
 /// Pages of one session that wait for room in its mailbox. They are all that it can make the server hold.
 const PAGES_AT_A_TIME: u8 = 4;
@@ -46,8 +51,8 @@ pub async fn answer(
 ) -> Answered {
     match (query.name(), is_set) {
         ("query", true) => page::query(source, query, asker, settings, router).await,
-        ("query", false) => Ok((Vec::new(), query::form(settings.full_text))),
-        ("metadata", false) => Ok((Vec::new(), metadata(source, router).await?)),
+        ("query", false) => Ok((Vec::new(), query::form(query.ns(), settings.full_text))),
+        ("metadata", false) if query.ns() == ns::MAM => Ok((Vec::new(), metadata(source, router).await?)),
         _ => Err(StanzaError::bad_request()),
     }
 }

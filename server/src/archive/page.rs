@@ -38,6 +38,7 @@ pub async fn query(
     settings: &Mam,
     router: &Router,
 ) -> Answered {
+    let namespace = query.ns();
     let query = Reader { source, ids: &router.stanza_ids, full_text: settings.full_text }.read(query)?;
     let owner = source.number;
     if !all_archived(owner, &query.named, router).await? {
@@ -47,7 +48,7 @@ pub async fn query(
     let filter = on_page(&query);
     if max == 0 {
         let count = count(source, &query, router).await?;
-        return Ok((Vec::new(), fin(count == Some(0), set(None, count))));
+        return Ok((Vec::new(), fin(namespace, count == Some(0), set(None, count))));
     }
     let mut found = read(source, &query, filter, max, router).await?;
     if query.page.end() == End::Newest {
@@ -63,8 +64,8 @@ pub async fn query(
     if query.flipped {
         found.messages.reverse();
     }
-    let fin = fin(found.complete, set(edges, count));
-    Ok((results(asker, source, &query, found.messages, router).await, fin))
+    let fin = fin(namespace, found.complete, set(edges, count));
+    Ok((results(asker, source, namespace, &query, found.messages, router).await, fin))
 }
 
 /// Section 4.1.3.
@@ -154,6 +155,7 @@ async fn read(
 async fn results(
     asker: &Jid,
     source: &Source,
+    namespace: &str,
     query: &Query,
     messages: Vec<(Saved, Stanza)>,
     router: &Router,
@@ -166,15 +168,15 @@ async fn results(
         source.room.iter().for_each(|room| (room.strip)(&mut stanza, room.sees_real_jids));
         let id = router.stanza_ids.encode(source.number, message.id);
         let result = Stanza::message(Type::None).with_from(source.jid.jid()).with_to(asker.clone());
-        let result = Stanza { payload: wrapped(query, &id, message.time, &stanza), ..result };
+        let result = Stanza { payload: wrapped(namespace, query, &id, message.time, &stanza), ..result };
         Arc::new(Delivery::result(result, router.now(), waits.then_some(message.id)))
     });
     results.collect()
 }
 
-fn wrapped(query: &Query, id: &str, time: u64, stanza: &Stanza) -> Payload {
+fn wrapped(namespace: &str, query: &Query, id: &str, time: u64, stanza: &Stanza) -> Payload {
     let attributes =
-        Element::new("result", ns::MAM).attr_opt("queryid", query.queryid.as_deref()).attr("id", id);
+        Element::new("result", namespace).attr_opt("queryid", query.queryid.as_deref()).attr("id", id);
     let delay = Element::new("delay", ns::DELAY).attr("stamp", date::format_utc(time));
     let forwarded = Element::new("forwarded", ns::FORWARD).child(delay);
     let (result, forwarded) = (attributes.to_xml(), forwarded.to_xml());
@@ -191,6 +193,6 @@ fn wrapped(query: &Query, id: &str, time: u64, stanza: &Stanza) -> Payload {
 }
 
 /// Section 4.3.1.
-fn fin(complete: bool, set: Element) -> Element {
-    Element::new("fin", ns::MAM).attr_opt("complete", complete.then_some("true")).child(set)
+fn fin(namespace: &str, complete: bool, set: Element) -> Element {
+    Element::new("fin", namespace).attr_opt("complete", complete.then_some("true")).child(set)
 }

@@ -44,10 +44,10 @@ impl Page {
 }
 
 /// Section 4.1.6: all that may be asked for.
-pub fn form(full_text: bool) -> Element {
+pub fn form(namespace: &str, full_text: bool) -> Element {
     let field =
         |type_: &str, var: &str| Element::new("field", ns::DATA_FORMS).attr("type", type_).attr("var", var);
-    let form_type = field("hidden", "FORM_TYPE").child(Element::new("value", ns::DATA_FORMS).text(ns::MAM));
+    let form_type = field("hidden", "FORM_TYPE").child(Element::new("value", ns::DATA_FORMS).text(namespace));
     // The ids that may be given are too many to be listed.
     let open = Element::new("validate", ns::FORM_VALIDATION)
         .attr("datatype", "xs:string")
@@ -59,7 +59,7 @@ pub fn form(full_text: bool) -> Element {
         .children(["start", "end", "before-id", "after-id"].map(|var| field("text-single", var)))
         .child(field("list-multi", "ids").child(open))
         .children(full_text.then(|| field("text-single", FULL_TEXT)));
-    Element::new("query", ns::MAM).child(form)
+    Element::new("query", namespace).child(form)
 }
 
 /// The words of a query, understood for one archive.
@@ -78,11 +78,11 @@ impl Reader<'_> {
         }
         let mut read = Query {
             queryid: query.attribute("queryid").map(str::to_owned),
-            flipped: query.find("flip-page", ns::MAM).is_some(),
+            flipped: query.find("flip-page", query.ns()).is_some(),
             ..Query::default()
         };
         if let Some(form) = Submitted::within(query) {
-            self.read_form(&form.normalized()?, &mut read)?;
+            self.read_form(&form.normalized()?, query.ns(), &mut read)?;
         }
         if let Some(set) = query.find("set", ns::RSM) {
             self.read_page(set, &mut read)?;
@@ -90,11 +90,11 @@ impl Reader<'_> {
         Ok(read)
     }
 
-    fn read_form(&self, form: &Element, query: &mut Query) -> Result<(), StanzaError> {
+    fn read_form(&self, form: &Element, namespace: &str, query: &mut Query) -> Result<(), StanzaError> {
         let fields = || form.elements().filter(|element| element.is("field", ns::DATA_FORMS));
         let form_type = fields().find(|field| field.attribute("var") == Some("FORM_TYPE"));
-        if form_type.is_none_or(|field| value(field).as_deref() != Some(ns::MAM)) {
-            return Err(StanzaError::bad_request().with_text("the form's FORM_TYPE is urn:xmpp:mam:2"));
+        if form_type.is_none_or(|field| value(field).as_deref() != Some(namespace)) {
+            return Err(StanzaError::bad_request().with_text(format!("the form's FORM_TYPE is {namespace}")));
         }
         for field in fields() {
             let var = field.attribute("var").unwrap_or_default();

@@ -64,8 +64,9 @@ impl Cold {
         entries.retain(|entry| {
             parts.get(&entry.owner).is_some_and(|part| (part.first..=part.last).contains(&entry.id))
         });
+        let mut tombstones = self.tombstones();
         for entry in &mut entries {
-            self.apply_tombstone(entry.owner, entry.id, &mut entry.stanza).await?;
+            tombstones.apply(entry.owner, entry.id, &mut entry.stanza).await?;
         }
         let written = packed(entries).await?;
         let Some(place) = self.put_new(turn, &written, now).await? else { return Ok(()) };

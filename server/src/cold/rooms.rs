@@ -1,36 +1,10 @@
-//! Rooms with messages in files. A file is not written anew for one retraction: the tombstone is an item of the room, and
-//! takes the message's place when that is read.
+//! Rooms with messages in files.
 
-use bytes::Bytes;
-use xmpp_core::{BareJid, Stanza, Type};
+use xmpp_core::BareJid;
 
 use super::Cold;
 use crate::storage::archive::End;
-use crate::storage::rooms::RETRACTED;
 use crate::storage::*;
-
-impl Cold {
-    /// Also for a message that is still in the store: it may be on its way into a file.
-    pub(super) async fn keep_tombstone(&self, write: &Write) -> Result<(), StoreError> {
-        let Write::Room(RoomWrite::Retract { fence, id, tombstone }) = write else { return Ok(()) };
-        let items = vec![ItemChange::new(RETRACTED, &id.0.to_string(), Some(tombstone.clone()))];
-        self.store.write(Write::Room(RoomWrite::Change { fence: *fence, items })).await.map(drop)
-    }
-
-    pub(super) async fn apply_tombstone(
-        &self,
-        owner: AccountNumber,
-        id: MessageId,
-        stanza: &mut Bytes,
-    ) -> Result<(), StoreError> {
-        if Stanza::read(stanza).is_ok_and(|stanza| stanza.type_ == Type::Groupchat)
-            && let Some(tombstone) = self.store.item(owner, RETRACTED, &id.0.to_string()).await?
-        {
-            *stanza = tombstone;
-        }
-        Ok(())
-    }
-}
 
 impl RoomStore for Cold {
     fn claim_rooms<'a>(&'a self, rooms: &'a [BareJid]) -> StoreFut<'a, Vec<ClaimedRoom>> {

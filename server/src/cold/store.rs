@@ -35,8 +35,9 @@ impl Archive for Cold {
                 return Ok(own);
             }
             let mut page = self.page(owner, &of_files, end, missing).await?;
+            let mut tombstones = self.tombstones();
             for message in &mut page {
-                self.apply_tombstone(owner, message.id, &mut message.stanza).await?;
+                tombstones.apply(owner, message.id, &mut message.stanza).await?;
             }
             match end {
                 End::Newest => page.extend(own),

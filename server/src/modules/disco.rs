@@ -24,6 +24,10 @@ impl Module for Disco {
         let server = Identity { category: "server", type_: "im", name: Some("Meerkat") };
         host.identity(server, Scope::Server);
         host.identity(Identity { category: "account", type_: "registered", name: None }, Scope::Account);
+        // Profanity checks the domain for this PEP feature before it makes its OMEMO keys readable for everyone.
+        if self.pep.is_some() {
+            host.feature("http://jabber.org/protocol/pubsub#publish-options", Scope::Server);
+        }
         for ns in [ns::DISCO_INFO, ns::DISCO_ITEMS] {
             host.feature(ns, Scope::Both);
             host.answer_iq(ns, Scope::Both, self.clone());

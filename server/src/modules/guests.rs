@@ -5,6 +5,7 @@ use std::sync::Arc;
 use arc_swap::ArcSwap;
 use xmpp_core::{Kind, Stanza, StanzaError, Type, ns};
 
+use crate::archive::MAM_1;
 use crate::config::{Config, MUC_LABEL};
 use crate::module_registry::{Module, RegistryBuilder};
 use crate::router::Router;
@@ -47,7 +48,9 @@ impl Guests {
             (Type::Subscribe | Type::Subscribed | Type::Unsubscribe | Type::Unsubscribed, _) => {
                 Some("guests have no contacts")
             }
-            (Type::Result, _) | (Type::Set, Some(ns::SESSION | ns::CARBONS | ns::MAM)) if is_for_server => {
+            (Type::Result, _) | (Type::Set, Some(ns::SESSION | ns::CARBONS | ns::MAM | MAM_1))
+                if is_for_server =>
+            {
                 None
             }
             (Type::Set, _) if is_for_server => Some("nothing is stored for guests"),

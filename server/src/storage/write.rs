@@ -192,6 +192,14 @@ pub enum Write {
         lease: Lease,
         write: Box<Write>,
     },
+
+    /// Replaces a one-to-one message with a tombstone (XEP-0424) for all of its owners, and drops its words from the
+    /// search index. A message that no longer exists is ignored. The caller has found it among those of `owners`.
+    Retract {
+        id: MessageId,
+        tombstone: Bytes,
+        owners: Vec<AccountNumber>,
+    },
 }
 
 #[derive(Debug, Clone, PartialEq)]

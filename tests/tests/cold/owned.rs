@@ -131,3 +131,18 @@ async fn a_message_that_is_retracted_in_its_file_is_read_as_its_tombstone() {
     let read = all(&**cold, fence.room, &Filter::default(), End::Oldest, 500).await;
     assert!(read[0].2 == "<message/>" && read[1].2.contains("Villain"), "{:?}", &read[..2]);
 }
+
+#[tokio::test]
+async fn a_chat_message_that_is_retracted_in_its_file_is_a_tombstone_in_both_archives() {
+    let fixture = Fixture::new(Kind::Sqlite).await;
+    let owners = vec![fixture.romeo, fixture.juliet];
+    fixture.move_older(0).await;
+    let id = fixture.entries().await.iter().find(|entry| entry.owner == fixture.juliet).expect("an entry").id;
+    let retract = Write::Retract { id, tombstone: "<message/>".into(), owners: owners.clone() };
+    fixture.cold.write(retract).await.expect("writes");
+    for owner in owners {
+        let filter = Filter { after: Some(MessageId(id.0 - 1)), ..Filter::default() };
+        let read = fixture.cold.archived(owner, &filter, End::Oldest, 2).await.expect("reads");
+        assert_eq!(read.iter().map(|saved| saved.stanza == "<message/>").collect::<Vec<_>>(), [true, false]);
+    }
+}

@@ -9,6 +9,7 @@ crate::on_every_store![
     what_has_all_the_words_is_found,
     what_was_there_before_is_found_once_it_is_switched_on,
     what_goes_is_found_no_more,
+    a_retraction_replaces_a_message_for_all_its_owners,
 ];
 
 const NOON: Millis = 1_795_261_800_000;
@@ -156,4 +157,26 @@ async fn what_goes_is_found_no_more(fixture: Fixture) {
         assert_eq!(filled.found(owner, &filter, End::Oldest, 9).await, []);
     }
     assert!(!filled.found(filled.juliet, &filter, End::Oldest, 9).await.is_empty());
+}
+
+async fn a_retraction_replaces_a_message_for_all_its_owners(fixture: Fixture) {
+    let fixture = fixture.searchable(true).await;
+    let (romeo, juliet) =
+        (fixture.create("romeo@example.com").await, fixture.create("juliet@example.com").await);
+    let ids = fixture.save(vec![draft(1, romeo, juliet); 2]).await;
+    let bold = Filter { text: Some("bold".into()), ..Filter::default() };
+    assert_eq!(fixture.store.count_archived(juliet, &bold, 9).await, Ok(2));
+    for id in [ids[0], MessageId(ids[1].0 + 1_000)] {
+        fixture
+            .done(Write::Retract { id, tombstone: "<message/>".into(), owners: vec![romeo, juliet] })
+            .await;
+    }
+    let mut copies = vec![fixture.waiting(juliet).await];
+    for owner in [romeo, juliet] {
+        copies.push(fixture.store.archived(owner, &Filter::default(), End::Oldest, 9).await.expect("reads"));
+        assert_eq!(fixture.store.count_archived(owner, &bold, 9).await, Ok(1));
+    }
+    for saved in copies {
+        assert_eq!(saved.iter().map(|saved| saved.stanza == "<message/>").collect::<Vec<_>>(), [true, false]);
+    }
 }

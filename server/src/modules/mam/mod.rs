@@ -3,22 +3,24 @@
 
 mod preferences;
 mod resent;
+mod retraction;
 mod retries;
 
 use std::sync::Arc;
 
 use arc_swap::ArcSwap;
-use xmpp_core::{Jid, StanzaError, ns};
+use xmpp_core::{Jid, Kind, StanzaError, ns};
 
 use crate::accounts::AccountInfo;
-use crate::archive::{self, Source};
+use crate::archive::reference::may_be_retraction;
+use crate::archive::{self, MAM_1, Source};
 use crate::config::Config;
 use crate::module_registry::{Module, RegistryBuilder, Scope};
-use crate::router::Router;
 use crate::router::hooks::{
     Answer, AnswerIq, Iq, IqResult, OnReceived, OnSent, RoutedStanza, Target, Verdict,
 };
 use crate::router::storable::is_archived;
+use crate::router::{Router, wait};
 use crate::storage::archive::RemoteJidHash;
 use resent::Resent;
 use retries::Retries;
@@ -37,27 +39,12 @@ impl Mam {
     fn keeps(&self, account: &AccountInfo, peer: &Jid) -> bool {
         account.archives(peer, self.live.load().modules.mam.default)
     }
-}
 
-impl Module for Mam {
-    fn name(&self) -> &'static str {
-        "mam"
-    }
-
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.archives();
-        host.on_sent(self.clone());
-        host.on_received(self.clone());
-        host.feature(ns::MAM, Scope::Account);
-        host.feature(ns::MAM_EXTENDED, Scope::Account);
-        host.feature(ns::RSM, Scope::Account);
-        host.answer_iq(ns::MAM, Scope::Account, self);
-    }
-}
-
-/// The sender's archive keeps what it sent, whatever becomes of it on its way (delivery: saved-first).
-impl OnSent for Mam {
-    fn on_sent<'a>(&'a self, routed: &'a mut RoutedStanza, router: &'a Arc<Router>) -> Answer<'a, Verdict> {
+    fn archive_sent<'a>(
+        &'a self,
+        routed: &'a mut RoutedStanza,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, Verdict> {
         let Some(account) = routed.sender_account.clone().filter(|_| is_archived(&routed.stanza)) else {
             return Answer::Now(Verdict::Pass);
         };
@@ -68,15 +55,15 @@ impl OnSent for Mam {
         }
         self.retries.check(routed, router)
     }
-}
 
-impl OnReceived for Mam {
-    fn on_received<'a>(
+    fn archive_received<'a>(
         &'a self,
         routed: &'a mut RoutedStanza,
-        router: &'a Arc<Router>,
+        router: &'a Router,
     ) -> Answer<'a, Verdict> {
-        let recipient = routed.recipient.clone().filter(|_| is_archived(&routed.stanza));
+        // If the sender's archive keeps the message, its payload has been checked already.
+        let is_kept = routed.owners.iter().any(|owner| owner.role.sent) || is_archived(&routed.stanza);
+        let recipient = routed.recipient.clone().filter(|_| is_kept);
         if let Some((recipient, from)) = recipient.zip(routed.stanza.from.clone())
             && self.keeps(&recipient, &from)
         {
@@ -90,19 +77,87 @@ impl OnReceived for Mam {
     }
 }
 
+impl Module for Mam {
+    fn name(&self) -> &'static str {
+        "mam"
+    }
+
+    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
+        host.archives();
+        host.on_sent(self.clone());
+        host.on_received(self.clone());
+        // XEP-0313 section 7 names the account. Profanity looks only at the domain, and so does Siskin's feature list.
+        for feature in [ns::MAM, ns::MAM_EXTENDED, MAM_1, ns::RETRACTION, retraction::TOMBSTONES] {
+            host.feature(feature, Scope::Both);
+        }
+        host.feature(ns::RSM, Scope::Account);
+        host.answer_iq(MAM_1, Scope::Both, self.clone());
+        host.answer_iq(ns::MAM, Scope::Both, self);
+    }
+}
+
+/// The sender's archive keeps what it sent, whatever becomes of it on its way (delivery: saved-first).
+impl OnSent for Mam {
+    fn on_sent<'a>(&'a self, routed: &'a mut RoutedStanza, router: &'a Arc<Router>) -> Answer<'a, Verdict> {
+        if routed.stanza.kind != Kind::Message {
+            return Answer::Now(Verdict::Pass);
+        }
+        if !may_be_retraction(&routed.stanza) {
+            return self.archive_sent(routed, router);
+        }
+        Answer::later(async move {
+            match retraction::apply(routed, router).await {
+                Ok(()) => self.archive_sent(routed, router).get().await,
+                Err(_) => Verdict::Refuse(routed.refusal_if_unchecked()),
+            }
+        })
+    }
+}
+
+impl OnReceived for Mam {
+    fn on_received<'a>(
+        &'a self,
+        routed: &'a mut RoutedStanza,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, Verdict> {
+        if routed.stanza.kind != Kind::Message {
+            return Answer::Now(Verdict::Pass);
+        }
+        // The retraction of a local sender was applied when it was sent.
+        if routed.sender_account.is_some() || !may_be_retraction(&routed.stanza) {
+            return self.archive_received(routed, router);
+        }
+        Answer::later(async move {
+            match retraction::apply(routed, router).await {
+                Ok(()) => self.archive_received(routed, router).get().await,
+                Err(_) => Verdict::Refuse(wait()),
+            }
+        })
+    }
+}
+
 impl AnswerIq for Mam {
     fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
         let account = match &iq.target {
-            Target::Own(account) => account,
+            Target::Own(account) => account.clone(),
             // XEP-0313 section 8. Whether there is such an account is nobody's business.
             Target::Other { .. } | Target::Nobody(_) => return Answer::Now(Err(StanzaError::forbidden())),
+            // The domain advertises the feature, so it answers its own clients from their archives.
+            Target::Server(domain) if iq.from.domain() == domain => {
+                match iq.session.and_then(|session| session.info.load_full()) {
+                    Some(account) => account,
+                    None => return Answer::Now(Err(StanzaError::service_unavailable())),
+                }
+            }
             Target::Server(_) | Target::Service(_) => {
                 return Answer::Now(Err(StanzaError::service_unavailable()));
             }
         };
         match (iq.query.name(), iq.is_set) {
-            ("prefs", false) => Answer::Now(Ok(Some(self.preferences(account)))),
-            ("prefs", true) => Answer::later(self.set_preferences(account, &iq.query, router)),
+            ("prefs", false) => Answer::Now(Ok(Some(self.preferences(&account, iq.query.ns())))),
+            ("prefs", true) => {
+                Answer::later(async move { self.set_preferences(&account, &iq.query, router).await })
+            }
             _ => Answer::later(async move {
                 let session = iq.session.ok_or_else(StanzaError::service_unavailable)?;
                 let source = Source { number: account.number, jid: account.jid.clone(), room: None };

@@ -1,7 +1,7 @@
 //! The account's preferences (XEP-0441).
 
 use bytes::Bytes;
-use xmpp_core::{Element, StanzaError};
+use xmpp_core::{Element, StanzaError, ns};
 
 use super::Mam;
 use crate::accounts::AccountInfo;
@@ -14,8 +14,8 @@ use crate::storage::{StoreError, Write};
 const LIMIT_BYTES: u64 = 1 << 20;
 
 impl Mam {
-    pub(super) fn preferences(&self, account: &AccountInfo) -> Element {
-        account.archive.element(self.live.load().modules.mam.default)
+    pub(super) fn preferences(&self, account: &AccountInfo, namespace: &str) -> Element {
+        translate(&account.archive.element(self.live.load().modules.mam.default), namespace)
     }
 
     /// Section 2.1: they hold from the answer on.
@@ -29,7 +29,7 @@ impl Mam {
             let mam = &self.live.load().modules.mam;
             (mam.default, mam.preference_addresses as usize)
         };
-        let element = Preferences::parse(prefs, limit)?.element(default);
+        let element = Preferences::parse(&translate(prefs, ns::MAM), limit)?.element(default);
         let write = Write::SetItem {
             owner: account.number,
             collection: COLLECTION.to_owned(),
@@ -44,6 +44,17 @@ impl Mam {
             StoreError::Full(why) => StanzaError::not_acceptable().with_text(why),
             error => stanza_error(&error),
         })?;
-        Ok(Some(element))
+        Ok(Some(translate(&element, prefs.ns())))
     }
+}
+
+/// The same preferences in another version's namespace. They are always stored in the current one.
+fn translate(element: &Element, namespace: &str) -> Element {
+    let translated =
+        Element::new(element.name(), namespace).attr_opt("default", element.attribute("default"));
+    if element.name() == "jid" {
+        return translated.text(&element.content());
+    }
+    let children = element.elements().filter(|child| child.ns() == element.ns());
+    translated.children(children.map(|child| translate(child, namespace)))
 }

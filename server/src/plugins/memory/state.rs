@@ -163,6 +163,10 @@ impl State {
             Write::DiscardEvents { bytes, before, limit } => {
                 Ok(Written::Deleted(self.outbox.discard(bytes, before, limit)))
             }
+            Write::Retract { id, tombstone, .. } => {
+                self.messages.entry(id).and_modify(|kept| kept.stanza = tombstone);
+                Ok(Written::Done)
+            }
             Write::Room(write) => self.write_room(write),
             Write::Pubsub(write) => self.write_pubsub(write),
             Write::Cold(_) => Err(StoreError::no_catalogue()),

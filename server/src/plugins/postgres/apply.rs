@@ -8,6 +8,7 @@ mod accounts;
 mod cold;
 mod files;
 mod items;
+mod messages;
 mod rooms;
 mod roster;
 
@@ -319,6 +320,7 @@ async fn apply(connection: &mut PgConnection, named: &Named, write: Write) -> Re
         Write::DiscardEvents { bytes, before, limit } => {
             outbox::discard(connection, bytes, before, limit).await
         }
+        Write::Retract { id, tombstone, .. } => messages::replace(connection, id, &tombstone).await,
         Write::Room(write) => rooms::apply(connection, named, write).await,
         Write::Pubsub(write) => pubsub_sql::apply(connection, write).await,
         Write::Cold(change) => cold::apply(connection, change).await,

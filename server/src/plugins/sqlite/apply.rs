@@ -7,6 +7,7 @@ mod accounts;
 mod cold;
 mod files;
 mod items;
+mod messages;
 mod rooms;
 mod roster;
 pub mod sides;
@@ -242,6 +243,7 @@ async fn apply_write(
         Write::DiscardEvents { bytes, before, limit } => {
             outbox::discard(connection, bytes, before, limit).await
         }
+        Write::Retract { id, tombstone, .. } => messages::replace(connection, id, &tombstone).await,
         Write::Room(write) => rooms::apply(connection, named, write, removed).await,
         Write::Pubsub(write) => pubsub_sql::apply(connection, write).await,
         Write::Cold(change) => cold::apply(connection, change).await,

@@ -2,7 +2,7 @@
 
 use sqlx::postgres::PgConnection;
 
-use super::accounts;
+use super::{accounts, messages};
 use crate::plugins::postgres::failure::{Failure, Named};
 use crate::storage::{AccountNumber, Fence, ItemChange, RoomWrite, StoreError, Written};
 
@@ -31,14 +31,7 @@ pub async fn apply(
         }
         RoomWrite::Retract { fence, id, tombstone } => {
             lock(connection, fence).await?;
-            let replace = sqlx::query("UPDATE message SET stanza = $2 WHERE id = $1")
-                .bind(id.0 as i64)
-                .bind(&*tombstone);
-            replace.execute(&mut *connection).await?;
-            sqlx::query("DELETE FROM message_text WHERE id = $1")
-                .bind(id.0 as i64)
-                .execute(connection)
-                .await?;
+            messages::replace(connection, id, &tombstone).await?;
         }
         RoomWrite::Remove { fence, jid } => {
             lock(connection, fence).await?;

@@ -2,7 +2,7 @@
 
 use sqlx::SqliteConnection;
 
-use super::{accounts, exists};
+use super::{accounts, exists, messages};
 use crate::plugins::sqlite::failure::{Failure, Named};
 use crate::storage::{AccountNumber, ItemChange, RoomWrite, Written};
 
@@ -25,21 +25,7 @@ pub async fn apply(
             change_items(connection, fence.room, items).await?;
         }
         RoomWrite::Retract { id, tombstone, .. } => {
-            // The trigger of a deletion takes its words away, where archives are searched.
-            let delete =
-                sqlx::query_as("DELETE FROM message WHERE id = ? RETURNING time, owners").bind(id.0 as i64);
-            let deleted: Vec<(String, Vec<u8>)> = delete.fetch_all(&mut *connection).await?;
-            for (time, owners) in deleted {
-                let insert =
-                    sqlx::query("INSERT INTO message (id, time, owners, stanza) VALUES (?, ?, ?, ?)");
-                insert
-                    .bind(id.0 as i64)
-                    .bind(time)
-                    .bind(owners)
-                    .bind(&*tombstone)
-                    .execute(&mut *connection)
-                    .await?;
-            }
+            return messages::replace(connection, id, &tombstone).await;
         }
         RoomWrite::Remove { fence, jid } => {
             exists(connection, fence.room).await?;

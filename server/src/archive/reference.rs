@@ -1,0 +1,75 @@
+//! Messages that refer to an earlier message: corrections, retractions, reactions and read markers.
+
+use xmpp_core::{Stanza, ns};
+
+/// Last Message Correction (XEP-0308).
+pub const CORRECTION: &str = "urn:xmpp:message-correct:0";
+/// Message Fastening (XEP-0422), which carried retractions until version 0.4 of XEP-0424.
+const FASTENING: &str = "urn:xmpp:fasten:0";
+const RETRACTION_0: &str = "urn:xmpp:message-retract:0";
+
+/// The relation of a message to an earlier one, with the id of the earlier one.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Reference {
+    /// XEP-0308.
+    Correction(String),
+    /// XEP-0424.
+    Retraction(String),
+    /// XEP-0444, or any other fastening.
+    Reaction(String),
+    /// A `displayed` or `acknowledged` marker (XEP-0333).
+    Displayed(String),
+}
+
+impl Reference {
+    /// The body of a retraction or a reaction is only a fallback (XEP-0428). A reply (XEP-0461) is a message of its
+    /// own, and so is a body beside a marker.
+    pub fn of(stanza: &Stanza) -> Option<Reference> {
+        let payload = &stanza.payload;
+        let id = |name, namespace| Some(payload.get(name, namespace)?.attribute("id")?.to_owned());
+        let correction = || id("replace", CORRECTION).map(Reference::Correction);
+        if is_tombstone(stanza) {
+            return correction();
+        }
+        let fastening = || {
+            let fastening = payload.get("apply-to", FASTENING)?;
+            let id = fastening.attribute("id")?.to_owned();
+            Some(match fastening.find("retract", RETRACTION_0) {
+                Some(_) => Reference::Retraction(id),
+                None => Reference::Reaction(id),
+            })
+        };
+        let marker = || {
+            let id = id("displayed", ns::CHAT_MARKERS).or_else(|| id("acknowledged", ns::CHAT_MARKERS));
+            id.filter(|_| !has_content(stanza)).map(Reference::Displayed)
+        };
+        id("retract", ns::RETRACTION)
+            .map(Reference::Retraction)
+            .or_else(fastening)
+            .or_else(|| id("reactions", ns::REACTIONS).map(Reference::Reaction))
+            .or_else(correction)
+            .or_else(marker)
+    }
+}
+
+/// A check that parses nothing, for the path of every message.
+pub fn may_be_retraction(stanza: &Stanza) -> bool {
+    stanza.payload.has_ns(ns::RETRACTION) || stanza.payload.has_ns(FASTENING)
+}
+
+/// Whether the message has a body, in plain text or encrypted.
+pub fn has_content(stanza: &Stanza) -> bool {
+    stanza.payload.has("body", ns::CLIENT) || stanza.payload.has_ns(ns::ENCRYPTION)
+}
+
+/// Whether this is the remainder of a retracted message (XEP-0424 section 4).
+pub fn is_tombstone(stanza: &Stanza) -> bool {
+    stanza.payload.has("retracted", ns::RETRACTION) && !has_content(stanza)
+}
+
+/// The ids that the sender gave a message. Clients refer to it by either (XEP-0359 section 2.2).
+pub fn sender_ids(stanza: &Stanza) -> Vec<String> {
+    let origin = stanza.payload.get("origin-id", ns::STANZA_ID);
+    let origin = origin.as_ref().and_then(|origin| origin.attribute("id"));
+    stanza.id.as_deref().into_iter().chain(origin).map(str::to_owned).collect()
+}
