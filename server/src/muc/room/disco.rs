@@ -64,9 +64,11 @@ impl Room {
 
     /// The identity and these features, with those of the archive.
     pub(super) fn described(&self, name: &str, features: impl IntoIterator<Item = &'static str>) -> Element {
-        let features = features
-            .into_iter()
-            .chain([ns::MAM, ns::MAM_EXTENDED, ns::RSM].into_iter().filter(|_| self.is_archived()));
+        let features = features.into_iter().chain(
+            [ns::MAM, crate::archive::MAM_1, ns::MAM_EXTENDED, ns::RSM]
+                .into_iter()
+                .filter(|_| self.is_archived()),
+        );
         let name = if name.is_empty() { self.jid.local().unwrap_or_default() } else { name };
         Element::new("query", ns::DISCO_INFO)
             .child(identity(name))

@@ -46,7 +46,7 @@ impl Room {
                 return Err(StanzaError::not_allowed());
             }
             (DESTROY, Type::Set) => self.destroy_light(Some(Element::new("x", DESTROY)), request).await?,
-            (ns::MAM, _) => return self.open_archive(actor),
+            (ns::MAM | crate::archive::MAM_1, _) => return self.open_archive(actor),
             (ns::DISCO_INFO, Type::Get) => {
                 let name = self.record.fields.get("roomname").map_or("", String::as_str);
                 return Ok(Reply::Element(

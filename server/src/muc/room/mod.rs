@@ -201,7 +201,7 @@ impl Room {
                 self.moderate(actor, &query, request).await.map(done)
             }
             (ns::COMMANDS, true) => self.hat_command(actor, &query).await.map(Reply::Element),
-            (ns::MAM, _) => self.open_archive(actor),
+            (ns::MAM | crate::archive::MAM_1, _) => self.open_archive(actor),
             (ns::PING, false) => Ok(Reply::Done),
             _ => Err(StanzaError::service_unavailable()),
         }
