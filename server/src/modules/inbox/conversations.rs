@@ -4,20 +4,23 @@
 //! alone, so that it does not matter which of two nodes writes it last. A room's archive is read backwards from its end.
 //! The user's own settings are an item for each conversation.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
-use xmpp_core::{BareJid, Jid, Stanza, StanzaError, ns};
+use xmpp_core::{BareJid, Element, Jid, Stanza, StanzaError, ns};
 
+use super::read_position::{ReadPosition, Synchronized};
+use super::replay::{Event, EventKind, Replay};
 use crate::accounts::AccountInfo;
+use crate::archive::reference::Reference;
 use crate::muc::log::Message;
 use crate::muc::record::rooms_of;
 use crate::router::{Router, stanza_error, wait};
 use crate::storage::archive::{End, Filter};
 use crate::storage::inbox::{CONVERSATION_SETTINGS, ReadMark, Settings};
 use crate::storage::records::{decode, encode};
-use crate::storage::{AccountNumber, MessageId, Millis, StoreError, Write};
+use crate::storage::{AccountNumber, MessageId, Millis, RemoteJidHash, Saved, StoreError, Write};
 
 pub const INBOX: &str = "inbox";
 pub const ARCHIVE: &str = "archive";
@@ -34,18 +37,25 @@ const CHUNK: usize = 200;
 const CHUNKS: usize = 500;
 /// Messages of a room that are looked at: its unread ones are counted to here.
 const ROOM_PAGES: [usize; 2] = [4, 96];
+/// The same for a one-to-one chat, when a marker or an edit has to be matched with its message.
+const CHAT_PAGES: [usize; 6] = [16, 184, 200, 200, 200, 200];
+const LIGHT_AFFILIATIONS: &str = "urn:xmpp:muclight:0#affiliations";
 
 pub struct Conversation {
     pub peer: BareJid,
     /// The archive that has its last message.
     pub archive: AccountNumber,
     pub last: MessageId,
+    /// The last message, or its latest correction.
+    pub shown: MessageId,
     pub time: Millis,
     pub unread: u64,
     pub box_name: String,
     pub settings: Settings,
     /// Messages from the peer, ever.
     received: u64,
+    /// In a room, the newest message before the account became a member.
+    since: MessageId,
 }
 
 #[derive(Default, Serialize, Deserialize)]
@@ -63,6 +73,18 @@ struct Activity {
     unread: u64,
     /// When the account wrote or displayed something last.
     seen: Millis,
+    /// The latest correction of the last message.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    correction: Option<MessageId>,
+}
+
+/// The end of a conversation in an archive.
+struct Tail<'a> {
+    archive: AccountNumber,
+    filter: Filter,
+    pages: &'a [usize],
+    /// Messages up to this one are known to be read.
+    read_to: MessageId,
 }
 
 pub struct Conversations<'a> {
@@ -84,20 +106,26 @@ impl Conversation {
 }
 
 impl Activity {
-    /// Takes in the next message. An own message or marker shows that all before it were read (XEP-0430 section 4).
-    fn add(&mut self, id: MessageId, time: Millis, stanza: &Stanza, is_own: bool) {
-        let has = |name, namespace| stanza.payload.has(name, namespace);
-        let is_said = has("body", ns::CLIENT) || stanza.payload.has_ns(ns::ENCRYPTION);
-        if is_said {
-            (self.last, self.time) = (id, time);
-        }
-        if is_said && !is_own {
-            self.received += 1;
-            self.unread += 1;
-        } else if is_own
-            && (is_said || has("displayed", ns::CHAT_MARKERS) || has("acknowledged", ns::CHAT_MARKERS))
-        {
-            (self.unread, self.seen) = (0, time);
+    /// Takes in the next event. Returns true if it refers to an earlier message, which only a [`Replay`] can resolve.
+    fn add(&mut self, event: &Event) -> bool {
+        match &event.kind {
+            EventKind::Message | EventKind::Tombstone => {
+                (self.last, self.time, self.correction) = (event.id, event.time, None);
+                if event.is_own {
+                    (self.unread, self.seen) = (0, event.time);
+                } else {
+                    self.received += 1;
+                    self.unread += u64::from(matches!(event.kind, EventKind::Message));
+                }
+                false
+            }
+            EventKind::Reference(Reference::Correction(_) | Reference::Retraction(_)) => true,
+            EventKind::Reference(Reference::Displayed(_) | Reference::Reaction(_)) => {
+                if event.is_own {
+                    self.seen = event.time;
+                }
+                event.is_own && self.unread > 0
+            }
         }
     }
 
@@ -105,11 +133,10 @@ impl Activity {
         self,
         peer: BareJid,
         archive: AccountNumber,
+        since: MessageId,
         settings: Settings,
     ) -> Option<Conversation> {
-        let Activity { last, time, received, .. } = self;
-        let mark = settings.read.filter(|mark| mark.time >= self.seen);
-        let unread = mark.map_or(self.unread, |mark| mark.unread + received.saturating_sub(mark.received));
+        let Activity { last, time, received, unread, correction, .. } = self;
         let stays = |(name, until): &(String, MessageId)| {
             *until >= last || ![ARCHIVE, BIN, DELETED].contains(&name.as_str())
         };
@@ -118,11 +145,13 @@ impl Activity {
             peer,
             archive,
             last,
+            shown: correction.unwrap_or(last),
             time,
             unread,
             box_name,
             settings,
             received,
+            since,
         })
     }
 }
@@ -148,15 +177,23 @@ impl Conversations<'_> {
         let settings_of = |peer: &BareJid| {
             settings.get(peer.as_str()).and_then(|value| decode::<Settings>(value).ok()).unwrap_or_default()
         };
-        let peers = summary.peers.into_iter().filter(|(peer, _)| is_wanted(peer));
-        let mut all: Vec<_> = peers
-            .filter_map(|(peer, activity)| activity.into_conversation(peer.clone(), own, settings_of(&peer)))
-            .collect();
+        let synchronized = Synchronized::read(store, &self.account.jid).await?;
+        let ids = &self.router.stanza_ids;
+        let mut all = Vec::new();
+        for (peer, mut activity) in summary.peers {
+            if is_wanted(&peer) {
+                let settings = settings_of(&peer);
+                let position = synchronized.position(&peer, own, settings.read, ids);
+                activity.unread = self.unread_in_chat(&peer, &activity, position, summary.through).await?;
+                all.extend(activity.into_conversation(peer, own, MessageId(0), settings));
+            }
+        }
         for (number, room, member) in rooms_of(store, &self.account.jid).await? {
             if is_wanted(&room) {
                 let settings = settings_of(&room);
-                let activity = self.activity_in(number, member.since, settings.read).await?;
-                all.extend(activity.into_conversation(room, number, settings));
+                let position = synchronized.position(&room, number, settings.read, ids);
+                let activity = self.activity_in(number, member.since, position).await?;
+                all.extend(activity.into_conversation(room, number, member.since, settings));
             }
         }
         Ok(all)
@@ -169,6 +206,7 @@ impl Conversations<'_> {
             store.item(own, SUMMARY, "").await?.and_then(|value| decode(&value).ok()).unwrap_or_default();
         let before = (summary.through, summary.peers.len());
         let mut is_whole = false;
+        let mut with_references = BTreeSet::new();
         for _ in 0..CHUNKS {
             let page = store
                 .archived(
@@ -180,17 +218,10 @@ impl Conversations<'_> {
                 .await?;
             for saved in &page {
                 summary.through = saved.id;
-                // Private messages of rooms are with a nick, which is no address of a conversation.
-                let Some(stanza) =
-                    Stanza::read(&saved.stanza).ok().filter(|stanza| !stanza.payload.has_ns(ns::MUC_USER))
-                else {
-                    continue;
-                };
-                let is_own = stanza.from.as_ref().is_some_and(|from| from.bare() == self.account.jid);
-                let peer = if is_own { &stanza.to } else { &stanza.from }
-                    .as_ref()
-                    .map_or(self.account.jid.clone(), Jid::bare);
-                summary.peers.entry(peer).or_default().add(saved.id, saved.time, &stanza, is_own);
+                let Some((peer, event)) = self.chat_event(saved) else { continue };
+                if summary.peers.entry(peer.clone()).or_default().add(&event) {
+                    with_references.insert(peer);
+                }
             }
             is_whole = page.len() < CHUNK;
             if is_whole {
@@ -209,61 +240,129 @@ impl Conversations<'_> {
         summary
             .peers
             .retain(|peer, activity| activity.last >= least && !self.router.has_rooms_at(peer.domain()));
+        for peer in with_references {
+            let Some(activity) = summary.peers.get_mut(&peer) else { continue };
+            // If all is read, only the last message and its corrections matter.
+            let read_to = if activity.unread == 0 { activity.last } else { MessageId(0) };
+            let (replay, is_complete) = self.replay(self.chat_tail(&peer, summary.through, read_to)).await?;
+            activity.correction = replay.correction;
+            if is_complete {
+                activity.unread = activity.unread.min(replay.unread_after(read_to));
+            }
+        }
         if before != (summary.through, summary.peers.len()) {
             self.write(SUMMARY, "", &summary).await?;
         }
         Ok(is_whole.then_some(summary))
     }
 
+    /// An entry of the account's own archive, with the other party.
+    fn chat_event(&self, saved: &Saved) -> Option<(BareJid, Event)> {
+        // Private messages of rooms are with a nick, which is no address of a conversation.
+        let stanza =
+            Stanza::read(&saved.stanza).ok().filter(|stanza| !stanza.payload.has_ns(ns::MUC_USER))?;
+        let or_own = |jid: &Option<Jid>| jid.as_ref().map_or_else(|| self.account.jid.clone(), Jid::bare);
+        let author = or_own(&stanza.from);
+        let is_own = author == self.account.jid;
+        let peer = if is_own { or_own(&stanza.to) } else { author.clone() };
+        Some((peer, Event::of(saved.id, saved.time, &stanza, author, is_own)?))
+    }
+
+    fn room_event(&self, saved: &Saved, room: AccountNumber) -> Option<Event> {
+        let Message { stanza, sender, .. } = Message::read(saved, room, self.router)?;
+        // The author of a notification is the room, whoever caused it.
+        let author = stanza.from.as_ref().filter(|from| from.is_bare()).unwrap_or(&sender).bare();
+        let is_own = author == self.account.jid;
+        Event::of(saved.id, saved.time, &stanza, author, is_own)
+    }
+
+    fn chat_tail(&self, peer: &BareJid, through: MessageId, read_to: MessageId) -> Tail<'static> {
+        let before = Some(MessageId(through.0 + 1));
+        let filter = Filter { with: Some(RemoteJidHash::of(peer)), before, ..Filter::default() };
+        Tail { archive: self.account.number, filter, pages: &CHAT_PAGES, read_to }
+    }
+
+    /// Reads backwards until the last message and all unread ones are known. The flag is false if the pages end first.
+    async fn replay(&self, tail: Tail<'_>) -> Result<(Replay, bool), StoreError> {
+        let Tail { archive, mut filter, pages, read_to } = tail;
+        let (mut events, mut replay) = (Vec::new(), Replay::default());
+        for &limit in pages {
+            let page = self.router.store.archived(archive, &filter, End::Newest, limit).await?;
+            let event = |saved| match archive == self.account.number {
+                true => self.chat_event(saved).map(|(_, event)| event),
+                false => self.room_event(saved, archive),
+            };
+            events.splice(..0, page.iter().filter_map(event));
+            replay = Replay::of(&events, |id| self.router.stanza_ids.decode(archive, id));
+            filter.before = page.first().map(|oldest| oldest.id);
+            let is_past_unread = filter.before <= Some(read_to.max(replay.read_to));
+            if page.len() < limit || (replay.last.is_some() && is_past_unread) {
+                return Ok((replay, true));
+            }
+        }
+        Ok((replay, false))
+    }
+
+    /// The summary counts by the archive alone. This applies the position that the account has set outside of it.
+    async fn unread_in_chat(
+        &self,
+        peer: &BareJid,
+        activity: &Activity,
+        position: ReadPosition,
+        through: MessageId,
+    ) -> Result<u64, StoreError> {
+        let position = position.as_of(activity.seen);
+        let counted_to = position.counted_to();
+        let unread = if activity.last <= counted_to {
+            0
+        } else if activity.unread == 0 || counted_to == MessageId(0) {
+            activity.unread
+        } else {
+            let since_mark = activity.received.saturating_sub(position.mark.map_or(0, |mark| mark.received));
+            match self.replay(self.chat_tail(peer, through, counted_to)).await? {
+                (replay, true) => replay.unread_after(counted_to),
+                (_, false) => activity.unread.min(since_mark),
+            }
+        };
+        Ok(position.marked_unread() + unread)
+    }
+
     async fn activity_in(
         &self,
         room: AccountNumber,
         since: MessageId,
-        mark: Option<ReadMark>,
+        position: ReadPosition,
     ) -> Result<Activity, StoreError> {
-        let read_to = mark.map_or(since, |mark| mark.last.max(since));
-        let mut messages = Vec::<Message>::new();
-        let mut activity = Activity::default();
-        for limit in ROOM_PAGES {
-            let filter =
-                Filter { before: messages.first().map(|message| message.mark.saved), ..Filter::default() };
-            let page = self.router.store.archived(room, &filter, End::Newest, limit).await?;
-            messages.splice(..0, page.iter().filter_map(|saved| Message::read(saved, room, self.router)));
-            activity = Activity::default();
-            for Message { mark, time, stanza, sender, .. } in &messages {
-                let is_own =
-                    sender.bare() == self.account.jid && stanza.from.as_ref().is_some_and(Jid::is_full);
-                activity.add(mark.saved, *time, stanza, is_own);
-                if mark.saved <= read_to {
-                    (activity.unread, activity.received) = (0, 0);
-                }
-            }
-            if page.len() < limit
-                || (activity.last > MessageId(0) && (activity.seen > 0 || page[0].id <= read_to))
-            {
-                break;
-            }
-        }
-        activity.received += mark.map_or(0, |mark| mark.received);
-        Ok(activity)
+        // The replay may cancel an "unread" mark, so it must not stop at one.
+        let read_to = since.max(position.as_of(Millis::MAX).counted_to());
+        let tail = Tail { archive: room, filter: Filter::default(), pages: &ROOM_PAGES, read_to };
+        let (replay, _) = self.replay(tail).await?;
+        let position = position.as_of(replay.seen);
+        let unread = position.marked_unread() + replay.unread_after(since.max(position.counted_to()));
+        let (last, time) = replay.last.unwrap_or_default();
+        Ok(Activity { last, time, received: 0, unread, seen: replay.seen, correction: replay.correction })
     }
 
     pub async fn last_message(&self, conversation: &Conversation) -> Result<Option<Stanza>, StanzaError> {
-        let filter = Filter { ids: Some(vec![conversation.last]), ..Filter::default() };
-        let saved = self
-            .router
-            .store
-            .archived(conversation.archive, &filter, End::Oldest, 1)
-            .await
-            .map_err(|error| stanza_error(&error))?;
-        Ok(saved.first().and_then(|saved| match conversation.archive == self.account.number {
-            true => Stanza::read(&saved.stanza).ok(),
-            false => Some(
-                Message::read(saved, conversation.archive, self.router)?
-                    .stanza
-                    .with_to(self.account.jid.jid()),
-            ),
-        }))
+        let filter = Filter { ids: Some(vec![conversation.shown]), ..Filter::default() };
+        let Some(saved) = self.oldest(conversation.archive, &filter).await? else { return Ok(None) };
+        if conversation.archive == self.account.number {
+            return Ok(Stanza::read(&saved.stanza).ok());
+        }
+        let Some(message) = Message::read(&saved, conversation.archive, self.router) else { return Ok(None) };
+        let mut stanza = message.stanza.with_to(self.account.jid.jid());
+        if stanza.payload.has("x", LIGHT_AFFILIATIONS) {
+            let filter = Filter { after: Some(conversation.since), ..Filter::default() };
+            if self.oldest(conversation.archive, &filter).await?.is_some_and(|first| first.id == saved.id) {
+                keep_own_affiliation(&mut stanza, &self.account.jid);
+            }
+        }
+        Ok(Some(stanza))
+    }
+
+    async fn oldest(&self, archive: AccountNumber, filter: &Filter) -> Result<Option<Saved>, StanzaError> {
+        let page = self.router.store.archived(archive, filter, End::Oldest, 1).await;
+        Ok(page.map_err(|error| stanza_error(&error))?.pop())
     }
 
     pub async fn store_settings(&self, conversation: &Conversation) -> Result<(), StanzaError> {
@@ -287,5 +386,17 @@ impl Conversations<'_> {
             })
             .await
             .map(drop)
+    }
+}
+
+/// MUC Light archives one notification with all affiliation changes, but sends a new member only its own. The inbox
+/// shows the notification as the member received it.
+fn keep_own_affiliation(stanza: &mut Stanza, account: &BareJid) {
+    let Some(all) = stanza.payload.get("x", LIGHT_AFFILIATIONS) else { return };
+    let own = all.elements().filter(|child| child.name() != "user" || child.content() == account.as_str());
+    let own = Element::new("x", LIGHT_AFFILIATIONS).children(own.cloned());
+    if own.find("user", LIGHT_AFFILIATIONS).is_some() {
+        stanza.payload.retain(|child| child.ns != LIGHT_AFFILIATIONS);
+        stanza.payload.push(&own);
     }
 }

@@ -3,6 +3,8 @@
 
 mod conversations;
 mod mongooseim;
+mod read_position;
+mod replay;
 
 use std::sync::Arc;
 
@@ -76,7 +78,7 @@ async fn list(iq: &Iq<'_>, conversations: &Conversations<'_>) -> IqResult {
         .attr("all-unread", all_unread)
         .child(set);
     let entry = |conversation: &Conversation, last: Element| {
-        let id = conversations.router.stanza_ids.encode(conversation.archive, conversation.last);
+        let id = conversations.router.stanza_ids.encode(conversation.archive, conversation.shown);
         let entry = Element::new("entry", INBOX)
             .attr("unread", conversation.unread.to_string())
             .attr("jid", conversation.peer.as_str())
