@@ -30,8 +30,9 @@ settings! {
         now sessions: u32 = 10_000, in 1..=10_000_000;
         /// The longest time for which a request is held. Keep it below the time that a proxy waits for an answer.
         new wait_seconds: u32 = 55, in 1..=120;
-        /// A client that sends no request for so long has lost its connection.
-        new inactivity_seconds: u32 = 60, in 1..=3_600;
+        /// A client that sends no request for so long has lost its connection. Chrome runs the timers of a hidden tab
+        /// only once a minute, so keep this well above 60.
+        new inactivity_seconds: u32 = 150, in 1..=3_600;
     }
 }
 
@@ -85,12 +86,23 @@ settings! {
         required kind: ServiceKind = ServiceKind::Stun, like "\"turn\"";
         /// Its name or address, as clients reach it.
         required host: String = String::new(), like "\"turn.example.com\"";
-        /// Its port.
-        restart port: u16 = 3478;
-        /// "udp" or "tcp".
-        restart transport: Transport = Transport::Udp;
+        /// Its port. Default: 3478, or 5349 for "stuns" and "turns".
+        restart port: Option<u16> = None, like "3478";
+        /// "udp" or "tcp". Default: "udp", or "tcp" for "stuns" and "turns".
+        restart transport: Option<Transport> = None, like "\"udp\"";
         /// The `static-auth-secret` of coturn. Absent: it asks for no password.
         restart secret: Option<Secret> = None, like "\"a long random text\"";
+    }
+}
+
+impl ExternalService {
+    /// The port and the transport, with the defaults of RFC 8489 section 8 and RFC 8656 section 4.1.
+    pub fn endpoint(&self) -> (u16, Transport) {
+        let (port, transport) = match self.kind {
+            ServiceKind::Stun | ServiceKind::Turn => (3478, Transport::Udp),
+            ServiceKind::Stuns | ServiceKind::Turns => (5349, Transport::Tcp),
+        };
+        (self.port.unwrap_or(port), self.transport.unwrap_or(transport))
     }
 }
 

@@ -12,7 +12,7 @@ use axum::response::Response;
 use super::Site;
 use super::answer::{empty, sentence, set, with};
 use super::caller::Caller;
-use crate::c2s::bosh::terminate;
+use crate::c2s::bosh::{TRY_AGAIN, terminate};
 
 pub const PATH: &str = "/http-bind";
 /// A request's body may take so long to come.
@@ -58,7 +58,9 @@ pub async fn answer(
         }
         _ => terminate("policy-violation"),
     };
-    let mut answer = with(StatusCode::OK, xml.into());
+    // strophe.js takes a recoverable error with status 200 for a success. It repeats a request only after a 5xx status.
+    let status = if xml == TRY_AGAIN { StatusCode::SERVICE_UNAVAILABLE } else { StatusCode::OK };
+    let mut answer = with(status, xml.into());
     set(&mut answer, header::CONTENT_TYPE, "text/xml; charset=utf-8");
     answer
 }

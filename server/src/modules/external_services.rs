@@ -71,11 +71,12 @@ impl ExternalServices {
 
 /// The user is random: TURN sends it in the clear.
 fn element(service: &ExternalService, namespace: &str, expires_seconds: u64) -> Element {
+    let (port, transport) = service.endpoint();
     let element = Element::new("service", namespace)
         .attr("type", service.kind.as_str())
         .attr("host", &service.host)
-        .attr("port", service.port.to_string())
-        .attr("transport", service.transport.as_str());
+        .attr("port", port.to_string())
+        .attr("transport", transport.as_str());
     let Some(secret) = &service.secret else { return element };
     let user = format!("{expires_seconds}:{}", random_id());
     let password = hmac::sign(

@@ -1,6 +1,7 @@
 """WebSocket and BOSH as aiohttp speaks them. Whatever comes must be XML that stands alone."""
 import asyncio
 import itertools
+import re
 from xml.etree.ElementTree import fromstring
 
 import aiohttp
@@ -90,6 +91,32 @@ async def transports_that_are_off_are_not_linked():
             assert (await session.get(f"http://{server.domain}:5280/{path}")).status == 404
 
 
+def slot_request(size, purpose=""):
+    return f"<request xmlns='urn:xmpp:http:upload:0' filename='a.png' size='{size}'>{purpose}</request>"
+
+
+async def upload(session, slot):
+    """Fills a slot of two bytes, and returns the URL that serves the file."""
+    put, get = (attribute("url", re.search(f"<{name} .*?>", slot)[0]).replace("&amp;", "&") for name in ("put", "get"))
+    assert (await session.put(put, data=b"QR")).status == 201
+    return get
+
+
+@short
+async def an_account_keeps_its_newest_profile_files():
+    server = await Meerkat().start()
+    juliet, service = await client(server), f"upload.{server.domain}"
+    profile = slot_request(2, "<profile xmlns='urn:xmpp:http:upload:purpose:0'/>")
+    async with http() as session:
+        ordinary = await upload(session, await juliet.ask(service, slot_request(2), "<slot"))
+        avatars = [await upload(session, await juliet.ask(service, profile, "<slot")) for _ in range(11)]
+        for _ in range(20):
+            await juliet.ask(service, profile, "<slot")
+        assert [(await session.get(url)).status for url in (ordinary, *avatars)] == [200] + 2 * [404] + 9 * [200]
+    files = await server.data(f"upload list --user {juliet.jid}")
+    assert len(files) == 1 + 9 + 9 and [file["url"] for file in files if file.get("expires")] == [ordinary], files
+
+
 class Bosh:
     """Each request goes to the next node."""
 
@@ -100,7 +127,9 @@ class Bosh:
         self.rid += rid is None
         body = (f"<body xmlns='http://jabber.org/protocol/httpbind' xmlns:xmpp='urn:xmpp:xbosh' rid='{rid or self.rid}' "
                 f"{self.sid} {more}>{content}</body>")
-        fromstring(answer := await (await self.session.post(f"https://{next(self.nodes).address}:5443/http-bind", data=body)).text())
+        response = await self.session.post(f"https://{next(self.nodes).address}:5443/http-bind", data=body)
+        fromstring(answer := await response.text())
+        assert response.status == (503 if "httpbind' type='error'" in answer else 200), (response.status, answer)
         return answer
 
     async def ask(self, content, wanted, more=""):
@@ -111,16 +140,25 @@ class Bosh:
             answer = await self.post()
         return answer
 
+    async def authenticate(self, friend, wait=2):
+        plain = encode(f"\0{friend.user}\0secret")
+        await self.ask("", "mechanisms", f"to='{friend.server.domain}' hold='1' wait='{wait}' ver='1.11' xmpp:version='1.0'")
+        await self.ask(f"<auth {SASL} mechanism='PLAIN'>{plain}</auth>", "<success")
+        await self.ask("", "xmpp-bind", "xmpp:restart='true'")
+        return self
+
+    async def log_in(self, friend, wait=2):
+        """As the resource `page` of the friend's account."""
+        await self.authenticate(friend, wait)
+        bind = "<iq type='set' id='b'><bind xmlns='urn:ietf:params:xml:ns:xmpp-bind'><resource>page</resource></bind></iq>"
+        await self.ask(alone(bind), "</jid>")
+        return self
+
 
 async def by_bosh(nodes):
     friend = await client(nodes[0])
     async with http() as session, asyncio.timeout(lab.PATIENCE):
-        page, plain = Bosh(session, nodes), encode(f"\0{friend.user}\0secret")
-        await page.ask("", "mechanisms", f"to='{nodes[0].domain}' hold='1' wait='2' ver='1.11' xmpp:version='1.0'")
-        await page.ask(f"<auth {SASL} mechanism='PLAIN'>{plain}</auth>", "<success")
-        await page.ask("", "xmpp-bind", "xmpp:restart='true'")
-        bind = "<iq type='set' id='b'><bind xmlns='urn:ietf:params:xml:ns:xmpp-bind'><resource>page</resource></bind></iq>"
-        await page.ask(alone(bind), "</jid>")
+        page = await Bosh(session, nodes).log_in(friend)
         friend.send(chat(f"{friend.jid}/page", "held"))
         assert await page.ask("", "held") == await page.post(rid=page.rid), "an answer that was lost is given again"
         page.rid += 2
@@ -143,3 +181,22 @@ async def bosh_keeps_the_order_and_repeats_answers():
 @long
 async def bosh_is_served_by_any_node():
     await by_bosh(await meerkats(3))
+
+
+@short
+async def a_bosh_request_to_repeat_gets_status_503():
+    """strophe.js repeats a request only after a 5xx status, which `Bosh.post` checks."""
+    server = await Meerkat().start()
+    async with http() as session:
+        page = await Bosh(session, [server]).log_in(await client(server))
+        answers = await asyncio.gather(*(page.post(rid=page.rid + 1) for _ in range(2)))
+        assert sorted("type='error'" in answer for answer in answers) == [False, True], answers
+
+
+@short
+async def empty_bosh_requests_are_keepalives():
+    server = await Meerkat("c2s.ping_after_seconds = 3").start()
+    async with http() as session:
+        page = await Bosh(session, [server]).log_in(await client(server), wait=1)
+        for _ in range(6):
+            assert "<iq" not in (answer := await page.post()) and "terminate" not in answer, answer

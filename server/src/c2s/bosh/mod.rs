@@ -30,7 +30,7 @@ const QUEUED: usize = 8;
 /// No node holds a request for so many seconds.
 const RELAY_SECONDS: u32 = 130;
 /// Section 17.3: the client repeats its request.
-const TRY_AGAIN: &str = "<body xmlns='http://jabber.org/protocol/httpbind' type='error'/>";
+pub const TRY_AGAIN: &str = "<body xmlns='http://jabber.org/protocol/httpbind' type='error'/>";
 
 #[derive(Default)]
 pub(super) struct BoshSessions {

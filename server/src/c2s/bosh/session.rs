@@ -190,6 +190,10 @@ impl BoshSession {
         if body.attribute_ns("restart", XBOSH).and_then(forms::parse_boolean) == Some(true) {
             return self.header.write("", &mut self.input);
         }
+        // An empty request counts as a whitespace keepalive. A hidden browser tab could not answer a ping in time.
+        if body.elements().next().is_none() {
+            self.input.push(b' ');
+        }
         // A stanza that names no namespace is taken for a client's.
         body.elements().for_each(|element| element.write(HTTPBIND, &mut self.input));
         if body.attribute("type") == Some("terminate") {
