@@ -5,6 +5,7 @@ use std::sync::Arc;
 use cluster::NodeId;
 use xmpp_core::{BareJid, Element, Jid, Kind, Stanza, StanzaError, Type, ns};
 
+use super::light_service::join_refusal;
 use super::link::Weighed;
 use super::occupant::{Seat, absence, delivery};
 use super::replica::Waiter;
@@ -52,7 +53,7 @@ impl Rooms {
             }
             (Kind::Message, _) => return self.message(routed, room, seat, router).await,
             (Kind::Presence, Type::None | Type::Unavailable | Type::Error)
-                if !is_for_service && !is_light(&room) =>
+                if (!is_for_service && !is_light(&room)) || is_join(stanza) =>
             {
                 Box::pin(self.presence(routed, room, seat, router)).await
             }
@@ -102,12 +103,16 @@ impl Rooms {
     async fn presence(&self, routed: RoutedStanza, room: BareJid, seat: Seat, router: &Arc<Router>) {
         let stanza = &routed.stanza;
         let most = self.config.load().modules.muc.rooms_per_session;
-        let is_join = stanza.payload.has("x", ns::MUC);
         let action = Action::Stanza(stanza.clone());
-        let outcome = if stanza.type_ == Type::None && stanza.bytes() > PRESENCE_BYTES {
+        let outcome = if is_light(&room) {
+            Err(join_refusal(&room, router))
+        } else if room.is_domain() {
+            Err(StanzaError::jid_malformed()
+                .with_text(format!("the room's name is missing: join NAME@{room}/NICK")))
+        } else if stanza.type_ == Type::None && stanza.bytes() > PRESENCE_BYTES {
             Err(StanzaError::policy_violation()
                 .with_text(format!("presence in a room has at most {PRESENCE_BYTES} bytes")))
-        } else if is_join && self.other_rooms_of(&seat, &room) >= most as usize {
+        } else if is_join(stanza) && self.other_rooms_of(&seat, &room) >= most as usize {
             router.metrics.refused(Bound::RoomsPerSession);
             Err(busy(&format!("a session is in at most {most} rooms")))
         } else if matches!(routed.sender, Sender::Server) {
@@ -188,26 +193,6 @@ impl Rooms {
         })
     }
 
-    /// XEP-0045 section 17.4: neither side learns the other's real address.
-    async fn relay(&self, routed: RoutedStanza, from: Jid, to: Jid, router: &Arc<Router>) {
-        let Ok(permit) = self.relays.clone().try_acquire_owned() else {
-            return router.reply(&routed, Err(busy("too many requests wait for occupants"))).await;
-        };
-        let router = router.clone();
-        tokio::spawn(async move {
-            let answer = router.send_and_wait(routed.stanza.clone().with_from(from).with_to(to)).await;
-            drop(permit);
-            let result = answer.ok_or_else(StanzaError::remote_server_timeout).and_then(|answer| {
-                match answer.error() {
-                    // Its text may name the other's server.
-                    Some(error) => Err(StanzaError { by: None, text: None, address: None, ..error }),
-                    None => Ok(answer.payload.first().map(|child| child.element())),
-                }
-            });
-            router.reply(&routed, result).await;
-        });
-    }
-
     /// A stanza of the operator's, with the rights of an owner. `from` is shown where a sender is.
     pub async fn command(&self, room: &BareJid, from: Jid, stanza: Stanza, router: &Arc<Router>) -> IqResult {
         result(
@@ -219,6 +204,10 @@ impl Rooms {
     pub async fn create(&self, room: &BareJid, owner: &BareJid, router: &Arc<Router>) -> IqResult {
         result(self.ask(room, Seat::new(owner.jid(), None), Action::Create, router).await)
     }
+}
+
+fn is_join(presence: &Stanza) -> bool {
+    presence.type_ == Type::None && presence.payload.has("x", ns::MUC)
 }
 
 /// A stanza in the name of a session counts as the session's.

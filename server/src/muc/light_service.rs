@@ -1,5 +1,6 @@
 //! The service `muclight.DOMAIN` itself: an account's rooms, those that may not add it, and rooms that the server names.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -10,6 +11,7 @@ use super::record::{Record, rooms_of};
 use super::wire::{Action, Outcome, Reply};
 use super::{Rooms, store_away};
 use crate::archive::rsm::Page;
+use crate::config::MUC_LABEL;
 use crate::module_registry::{Identity, info};
 use crate::random::random_id;
 use crate::router::hooks::RoutedStanza;
@@ -40,7 +42,9 @@ impl Rooms {
         };
         match (query.ns(), routed.stanza.type_) {
             (ns::DISCO_INFO, Type::Get) => {
-                let identity = Identity { category: "conference", type_: "text", name: Some("MUC Light") };
+                // Pidgin and Movim take every `conference/text` service for XEP-0045. MUC Light apps look for the feature.
+                let identity =
+                    Identity { category: "conference", type_: "muclight", name: Some("MUC Light") };
                 Ok(Reply::Element(info(&[identity], &[ns::DISCO_INFO, ns::DISCO_ITEMS, ns::RSM, LIGHT])))
             }
             (ns::DISCO_ITEMS, Type::Get) => {
@@ -64,6 +68,16 @@ impl Rooms {
             _ => Err(StanzaError::bad_request()),
         }
     }
+}
+
+/// The answer to a XEP-0045 join, which names the service that the client should use.
+pub fn join_refusal(room: &BareJid, router: &Router) -> StanzaError {
+    let service = room.domain();
+    let muc = service.split_once('.').map(|(_, host)| format!("{MUC_LABEL}.{host}"));
+    let hint =
+        muc.filter(|muc| router.has_rooms_at(muc)).map(|muc| format!("; use {muc}")).unwrap_or_default();
+    StanzaError::feature_not_implemented()
+        .with_text(format!("{service} is a MUC Light service, whose rooms cannot be joined{hint}"))
 }
 
 /// False where the account has blocked the room, or the one who adds it.
@@ -105,26 +119,42 @@ async fn own_rooms(
     Ok(Reply::Element(query.children(has_set.then_some(set))))
 }
 
+/// The whole request is checked first, so that a refused one changes nothing.
 async fn block(owner: AccountNumber, query: &Element, router: &Router) -> Outcome {
-    let write = |item: &Element| {
-        let collection = BLOCKED.to_owned();
+    let change = |item: &Element| {
         let key = format!("{} {}", item.name(), BareJid::parse(item.content().trim()).ok()?);
         match (item.name(), item.attribute("action")?) {
-            ("room" | "user", "deny") => Some(Write::SetItem {
-                owner,
-                collection,
-                key,
-                value: Bytes::new(),
-                limit_bytes: BLOCKED_BYTES,
-            }),
-            ("room" | "user", "allow") => Some(Write::RemoveItem { owner, collection, key }),
+            ("room" | "user", action @ ("deny" | "allow")) => Some((key, action == "deny")),
             _ => None,
         }
     };
-    let writes: Option<Vec<Write>> = query.elements().map(write).collect();
-    for write in writes.ok_or_else(|| {
+    let changes: Option<BTreeMap<String, bool>> = query.elements().map(change).collect();
+    let changes = changes.ok_or_else(|| {
         StanzaError::bad_request().with_text("an item is a room or a user, to deny or to allow")
-    })? {
+    })?;
+    let (denied, allowed): (Vec<_>, Vec<_>) = changes.iter().partition(|(_, is_denied)| **is_denied);
+    let stored = router.store.items(owner, BLOCKED).await.map_err(store_away)?;
+    let kept = stored.iter().map(|(key, _)| key).filter(|key| !changes.contains_key(*key));
+    let bytes: usize = kept.chain(denied.iter().map(|(key, _)| *key)).map(String::len).sum();
+    if bytes as u64 > BLOCKED_BYTES {
+        return Err(StanzaError::not_acceptable()
+            .with_text(format!("the block list has at most {BLOCKED_BYTES} bytes")));
+    }
+    // Removals come first, since they make room for the additions.
+    let writes: Vec<Write> = allowed
+        .into_iter()
+        .chain(denied)
+        .map(|(key, is_denied)| {
+            let (collection, key) = (BLOCKED.to_owned(), key.clone());
+            match is_denied {
+                true => {
+                    Write::SetItem { owner, collection, key, value: Bytes::new(), limit_bytes: BLOCKED_BYTES }
+                }
+                false => Write::RemoveItem { owner, collection, key },
+            }
+        })
+        .collect();
+    for write in writes {
         router.store.write(write).await.map_err(|error| match error {
             StoreError::Full(why) => StanzaError::not_acceptable().with_text(why),
             StoreError::InDoubt(_) => in_doubt(),

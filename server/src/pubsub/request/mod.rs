@@ -14,7 +14,7 @@ use std::sync::Arc;
 
 use xmpp_core::{BareJid, Condition, Element, ErrorType, Jid, StanzaError, ns};
 
-use super::access::{Affiliation, Rights};
+use super::access::{AccessModel, Affiliation, Rights};
 use super::config::NodeConfig;
 use super::node::Node;
 use super::{Pubsub, error, unsupported};
@@ -205,8 +205,15 @@ impl Request {
     }
 
     pub(super) async fn rights(&mut self, node: &Node) -> Result<Rights, StanzaError> {
-        let rights =
+        let mut rights =
             node.rights_of(&self.from, self.owner.as_deref(), &*self.router.store).await.map_err(away)?;
+        // A room relays the requests of all its occupants, so a roster entry or an affiliation of the room grants nothing.
+        if self.owner.is_some()
+            && rights.access != AccessModel::Open
+            && self.router.has_rooms_at(self.from.domain())
+        {
+            rights.affiliation = Affiliation::Outcast;
+        }
         self.knows_node |= rights.check_subscribe().is_ok() || rights.may_publish();
         Ok(rights)
     }
