@@ -279,6 +279,10 @@ impl Target<'_> {
         if node.router.is_served(owner.domain()) {
             super::mam::account(self.admin, owner.as_str()).await?;
         }
+        // An invalid nick must not leave a room behind.
+        if let Some(nick) = nick.as_deref().filter(|nick| !nick.is_empty()) {
+            crate::muc::nick::address(&self.jid, nick).map_err(refusals::of_stanza_error)?;
+        }
         node.rooms.create(&self.jid, &owner, &node.router).await.map_err(refusals::of_stanza_error)?;
         let item =
             Element::new("item", ns::MUC_ADMIN).attr("jid", owner.as_str()).attr("affiliation", "owner");
@@ -322,7 +326,13 @@ impl Target<'_> {
                 form.values(var)?.join(","),
             ))
         };
-        Ok(form.0.elements().filter_map(named).collect())
+        let mut fields: Vec<_> = form.0.elements().filter_map(named).collect();
+        // The form no longer has `enablelogging`. For operators' scripts it remains an alias.
+        if let Some(place) = fields.iter().position(|(name, ..)| name == "enablearchiving") {
+            let (_, field, values) = fields[place].clone();
+            fields.insert(place + 1, ("enablelogging".to_owned(), field, values));
+        }
+        Ok(fields)
     }
 
     async fn configure(&self, settings: &[String]) -> Answer {

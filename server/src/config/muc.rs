@@ -13,11 +13,12 @@ settings! {
         restart enabled: bool = true;
         /// Whether new rooms have an archive. Without modules.mam none has.
         now archive: bool = true;
-        /// Whether new rooms stay when their last occupant leaves.
+        /// Whether new rooms persist when their last occupant leaves. A room that becomes members-only also becomes
+        /// persistent, unless the same form sets persistentroom.
         now persistent: bool = false;
         /// Whether new rooms are listed.
         now public: bool = true;
-        /// Whether a new room admits nobody until its owner has configured it, for five minutes at most.
+        /// Lock a new room until its owner configures it, sends a message to it or invites a user, for at most five minutes.
         now lock_new_rooms: bool = true;
         /// Rooms that an account may make within a day, counted by each node. With 0 only the operator makes them.
         now rooms_per_day: u32 = 1_000, in 0..=10_000_000;

@@ -13,6 +13,7 @@ const MAX_HISTORY: u32 = 100;
 /// Of a subject, a description, a reason.
 pub const TEXT_BYTES: usize = 4_096;
 const NAME_BYTES: usize = 256;
+const URI_BYTES: usize = 4_096;
 /// The lowest role that may send private messages.
 const PRIVATE_MESSAGES: [(&str, Option<Role>); 4] = [
     ("anyone", Some(Role::Visitor)),
@@ -27,6 +28,9 @@ pub struct RoomConfig {
     pub name: String,
     pub description: String,
     pub language: String,
+    /// The `xmpp:` URI of an associated PubSub node, such as a Movim community. Empty: none.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub pubsub: String,
     pub persistent: bool,
     pub public: bool,
     pub members_only: bool,
@@ -50,13 +54,16 @@ pub struct RoomConfig {
 /// The name of a field behind `muc#roomconfig_`, its label, and its place.
 type Field<T> = (&'static str, &'static str, fn(&mut RoomConfig) -> &mut T);
 
-const TEXTS: [(Field<String>, usize); 3] = [
+const TEXTS: [(Field<String>, usize); 4] = [
     (("roomname", "Name", |config| &mut config.name), NAME_BYTES),
     (("roomdesc", "Description", |config| &mut config.description), TEXT_BYTES),
     (("lang", "Language", |config| &mut config.language), NAME_BYTES),
+    (("pubsub", "XMPP URI of an associated PubSub node", |config| &mut config.pubsub), URI_BYTES),
 ];
 
-const SWITCHES: [Field<bool>; 9] = [
+/// `enablelogging` is absent on purpose. It means a public log on the web, which this server does not offer, and apps turn
+/// it off for every private group while they rely on the archive.
+const SWITCHES: [Field<bool>; 8] = [
     ("persistentroom", "Keep the room when it is empty", |config| &mut config.persistent),
     ("publicroom", "List the room", |config| &mut config.public),
     ("membersonly", "Admit members only", |config| &mut config.members_only),
@@ -65,9 +72,7 @@ const SWITCHES: [Field<bool>; 9] = [
     ("changesubject", "Participants may change the subject", |config| {
         &mut config.participants_change_subject
     }),
-    // Clients look for one name or the other.
     ("enablearchiving", "Archive messages", |config| &mut config.archived),
-    ("enablelogging", "Log messages (the same as to archive them)", |config| &mut config.archived),
     ("forwardmentions", "Tell absent members when they are mentioned", |config| {
         &mut config.forwards_mentions
     }),
@@ -134,7 +139,7 @@ impl RoomConfig {
     }
 
     /// Fields that are absent stay as they are, and unknown ones are ignored (XEP-0004 sections 3.2 and 3.5).
-    pub fn changed_by(mut self, form: Submitted) -> Result<RoomConfig, StanzaError> {
+    pub fn changed_by(self, form: Submitted) -> Result<RoomConfig, StanzaError> {
         form.normalized()?;
         if form.text("FORM_TYPE").is_some_and(|form_type| form_type != FORM_TYPE) {
             return Err(StanzaError::bad_request().with_text(format!("the form's FORM_TYPE is {FORM_TYPE}")));
@@ -145,10 +150,21 @@ impl RoomConfig {
                 *place(&mut new) = within(&var(name), text, most)?;
             }
         }
+        new.pubsub = new.pubsub.trim().to_owned();
+        if !new.pubsub.is_empty() && !new.pubsub.starts_with("xmpp:") {
+            let text =
+                format!("{} must be an XMPP URI, such as xmpp:pubsub.example.com?;node=news", var("pubsub"));
+            return Err(StanzaError::not_acceptable().with_text(text));
+        }
         for (name, _, place) in SWITCHES {
-            if let Some(is_set) = form.boolean(&var(name))?.filter(|is_set| is_set != place(&mut self)) {
+            if let Some(is_set) = form.boolean(&var(name))? {
                 *place(&mut new) = is_set;
             }
+        }
+        // Siskin never submits `persistentroom`, and a temporary private group would lose its members and its archive as
+        // soon as all phones are offline.
+        if new.members_only && !self.members_only && form.values(&var("persistentroom")).is_none() {
+            new.persistent = true;
         }
         if let Some(password) = form.text(&var("roomsecret")) {
             new.password = within("a password", password, NAME_BYTES)?;

@@ -10,6 +10,12 @@ fn a_room_from_its_making_to_its_end() {
     server.account("juliet");
     let muc = |words: &str| server.ctl(&format!("muc {words} --room {HALL}").split(' ').collect::<Vec<_>>());
     assert_eq!(muc("listRoomUsers").refused(), format!("there is no room {HALL}"));
+    let long_nick = "r".repeat(200);
+    assert!(
+        muc(&format!("createInstantRoom --owner romeo@localhost --nick {long_nick}"))
+            .refused()
+            .contains("nick")
+    );
     muc("createInstantRoom --owner romeo@localhost").done();
     assert_eq!(
         muc("createInstantRoom --owner juliet@localhost").refused(),
@@ -18,6 +24,8 @@ fn a_room_from_its_making_to_its_end() {
     muc("changeRoomConfiguration --set membersonly=1 --set roomname=Feast").done();
     assert!(muc("changeRoomConfiguration --set torches=1").refused().starts_with("torches=1 is not"));
     assert!(muc("getRoomConfig").done().contains("membersonly=1\n"));
+    muc("changeRoomConfiguration --set enablelogging=0").done();
+    assert!(muc("getRoomConfig").done().contains("enablearchiving=0\nenablelogging=0\n"));
     assert_eq!(server.json(&["muc", "listRooms"])["muc"]["listRooms"][0]["title"], "Feast");
     assert!(!server.ctl(&["account", "listUsers", "--domain", "localhost"]).done().contains(HALL));
 

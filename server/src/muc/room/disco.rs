@@ -84,6 +84,11 @@ impl Room {
             .as_ref()
             .filter(|_| self.may_look_inside(actor))
             .and_then(|subject| subject.payload.text_of("subject", ns::CLIENT));
+        // Section 6.4 uses the first name, and Movim reads the second.
+        let pubsub = (!config.pubsub.is_empty()).then(|| {
+            ["muc#roomconfig_pubsub", "muc#roominfo_pubsub"]
+                .map(|name| text_field(name, "Associated PubSub node", &config.pubsub))
+        });
         forms::form("result", "http://jabber.org/protocol/muc#roominfo")
             .child(text_field(&var("roomname"), "Name", &config.name))
             .child(text_field("muc#roominfo_description", "Description", &config.description))
@@ -100,6 +105,7 @@ impl Room {
                 "Occupants may invite",
                 !config.members_only || config.members_invite,
             ))
+            .children(pubsub.into_iter().flatten())
             .children(subject.map(|subject| text_field("muc#roominfo_subject", "Subject", subject)))
             .children((!hashes.is_empty()).then(|| {
                 field("text-multi", "muc#roominfo_avatarhash", "Avatar").children(hashes.iter().map(value))
