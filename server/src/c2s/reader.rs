@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use tokio::sync::Notify;
 use xmpp_core::xml::{Fault, Frame, Malformed, Scanner};
-use xmpp_core::{Condition, Element, Stanza, StanzaError, StreamCondition, StreamError, ns, sm};
+use xmpp_core::{Condition, Element, Stanza, StreamCondition, StreamError, ns, sm};
 
 use crate::router::{Handled, Router};
 use crate::session::{Delivery, End, Session};
@@ -196,6 +196,9 @@ impl Reader {
             if inbound.is_abandoned() {
                 return Ok(());
             }
+            if self.scanner.has_normalized_resource() {
+                self.mark_normalized_nick(&mut stanza);
+            }
         }
         let handled = self.router.submit(&self.session, stanza).await;
         match handled {
@@ -212,6 +215,16 @@ impl Reader {
         Ok(())
     }
 
+    /// A room sees only the prepared nick, but owes status 210 if that differs from the requested one (XEP-0045 section
+    /// 7.2.2). The room removes this element, as it does any `muc#user` element from a client.
+    fn mark_normalized_nick(&self, presence: &mut Stanza) {
+        if presence.to.as_ref().is_some_and(|to| self.router.has_rooms_at(to.domain())) {
+            let status = Element::new("status", ns::MUC_USER).attr("code", "210");
+            presence.payload.retain(|child| child.ns != ns::MUC_USER);
+            presence.payload.push(&Element::new("x", ns::MUC_USER).child(status));
+        }
+    }
+
     /// Is it read no further until something is committed?
     fn count_pending(&self) {
         let (stanzas, bytes) = self.session.inbound.pending();
@@ -223,16 +236,15 @@ impl Reader {
     }
 
     /// A stanza that cannot be routed as it is: its sender is told.
-    async fn malformed(&mut self, malformed: Malformed) -> Result<(), StreamError> {
-        let Malformed { mut stanza, condition, fault } = malformed;
-        self.router.metrics.stanza_in(stanza.kind);
-        if fault == Fault::From {
+    async fn malformed(&mut self, mut malformed: Malformed) -> Result<(), StreamError> {
+        self.router.metrics.stanza_in(malformed.stanza.kind);
+        if malformed.fault == Fault::From {
             return Err(StreamError::new(StreamCondition::InvalidFrom));
         }
         self.session.inbound.until_empty().await;
-        stanza.from = Some(self.session.jid.clone());
-        if let Some(reply) = stanza.error_reply(&StanzaError::new(condition)) {
-            self.router.metrics.stanza_error(condition);
+        malformed.stanza.from = Some(self.session.jid.clone());
+        if let Some(reply) = malformed.error_reply() {
+            self.router.metrics.stanza_error(malformed.condition);
             self.session.put_waiting(Arc::new(Delivery::new(reply, self.router.now()))).await;
         }
         self.session.inbound.handled_now();

@@ -19,8 +19,9 @@ mod scope;
 mod tag;
 mod tokens;
 
-use crate::stanza::Stanza;
-use crate::stanza_error::Condition;
+use crate::ns;
+use crate::stanza::{Kind, Stanza};
+use crate::stanza_error::{Condition, StanzaError};
 
 pub use element::Element;
 pub use header::StreamHeader;
@@ -78,13 +79,38 @@ pub enum Frame {
     Close,
 }
 
-/// A stanza with a fault, without the part at fault.
+/// A stanza with a fault, without the part at fault. Of a `to` with an invalid resource the bare JID remains.
 #[derive(Debug, Clone)]
 pub struct Malformed {
     pub stanza: Stanza,
     /// What the sender is told (RFC 6120 section 8.3.3).
     pub condition: Condition,
     pub fault: Fault,
+}
+
+impl Malformed {
+    /// The error for the sender, with a text that names the fault. `None` for a stanza that is never answered.
+    pub fn error_reply(&self) -> Option<Stanza> {
+        let is_join = self.stanza.kind == Kind::Presence && self.stanza.payload.has("x", ns::MUC);
+        let has_valid_account = self.stanza.to.as_ref().is_some_and(|to| to.local().is_some());
+        let text = match self.fault {
+            Fault::From => "'from' is not a valid JID",
+            Fault::To if is_join && has_valid_account => {
+                "the nick is empty, too long, or has a character that is not allowed"
+            }
+            Fault::To if is_join => "the room's address is not a valid JID",
+            Fault::To if has_valid_account => {
+                "the resource in 'to' is empty, too long, or has a character that is not allowed"
+            }
+            Fault::To => "'to' is not a valid JID",
+            Fault::Type => "'type' is missing or not valid for this kind of stanza",
+            Fault::Id => "an IQ must have an 'id'",
+            Fault::Children => "an IQ of type get or set must have exactly one child element",
+        };
+        let reply = self.stanza.error_reply(&StanzaError::new(self.condition).with_text(text))?;
+        // Clients recognize the answer to a join by its `<x/>` (XEP-0045 section 7.2).
+        Some(if is_join { reply.with_child(&Element::new("x", ns::MUC)) } else { reply })
+    }
 }
 
 /// Which part of a stanza is at fault. The first that is found counts, in this order.

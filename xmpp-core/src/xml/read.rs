@@ -22,6 +22,8 @@ pub struct Read {
     pub length: usize,
     /// Bytes and comparisons that it took.
     pub work: u64,
+    /// The frame is a presence, and preparation changed the resource of its `to`.
+    pub has_normalized_resource: bool,
 }
 
 /// Reads the first-level element that the text begins with. `content` is the stream's content namespace,
@@ -41,6 +43,8 @@ pub fn frame<'a>(
         true => kind_of(start.name),
         false => None,
     };
+    let has_normalized_resource =
+        kind == Some(Kind::Presence) && raw_to(&tokens.attributes).is_some_and(has_unprepared_resource);
     let frame = match kind {
         Some(kind) => stanza(kind, &start, &mut tokens, limits, scratch)?,
         None if start.name == "stream" && tokens.scope.uri(start.namespace) == ns::STREAM => {
@@ -48,7 +52,25 @@ pub fn frame<'a>(
         }
         None => Frame::Element(Element::read(&start, &mut tokens)?),
     };
-    Ok(Read { frame, length: tokens.position(), work: tokens.work() })
+    Ok(Read { frame, length: tokens.position(), work: tokens.work(), has_normalized_resource })
+}
+
+fn raw_to<'a>(attributes: &'a [Attribute]) -> Option<&'a str> {
+    attributes.iter().find(|attribute| attribute.is("to")).map(|attribute| &*attribute.value)
+}
+
+fn has_unprepared_resource(to: &str) -> bool {
+    let resource = to.split_once('/').map(|(_, resource)| resource).filter(|resource| !resource.is_ascii());
+    resource.is_some() && Jid::parse(to).is_ok_and(|prepared| prepared.resource() != resource)
+}
+
+/// The sender of the error for a malformed `to`, which must not be echoed (RFC 6120 section 8.3.1): its bare JID if that is
+/// valid. Clients match a presence error by its sender rather than its ID, so presence falls back to the domain.
+#[cold]
+fn valid_part_of(to: &str, kind: Kind) -> Option<Jid> {
+    let bare = to.split_once('/').map_or(to, |(bare, _)| bare);
+    let domain = bare.rsplit_once('@').filter(|_| kind == Kind::Presence);
+    Jid::parse(bare).ok().or_else(|| Jid::parse(domain?.1).ok())
 }
 
 /// RFC 6120 does not say what a stream inside a stream is; as a first-level element it is not supported.
@@ -134,6 +156,9 @@ fn envelope(kind: Kind, attributes: &SmallVec<[Attribute; 8]>) -> (Stanza, Optio
             type_is_bad = type_.is_none() && kind != Kind::Message;
             stanza.type_ = type_.unwrap_or(Type::None);
         }
+    }
+    if to_is_bad {
+        stanza.to = raw_to(attributes).and_then(|to| valid_part_of(to, kind));
     }
     let faults = [
         (from_is_bad, Fault::From),

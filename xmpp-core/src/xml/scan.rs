@@ -25,6 +25,7 @@ pub struct Scanner {
     header_seen: bool,
     /// Its header and its end are elements like the others, and [`BOUNDARY`] stands between them.
     is_framed: bool,
+    has_normalized_resource: bool,
     lexer: Lexer,
     inbox: Inbox,
     /// Where the tags of the elements that are open inside the stream began, from the beginning of the frame.
@@ -73,6 +74,12 @@ impl Scanner {
         self.is_framed
     }
 
+    /// Whether the last frame was a presence whose `to` had a resource that preparation changed. For a MUC room that means
+    /// another nick than the client requested.
+    pub fn has_normalized_resource(&self) -> bool {
+        self.has_normalized_resource
+    }
+
     /// For a stream of another content namespace: `jabber:server`, `jabber:component:accept`.
     pub fn with_content(limits: Limits, content: &'static str) -> Scanner {
         Scanner {
@@ -81,6 +88,7 @@ impl Scanner {
             phase: Phase::Start { fresh: true },
             header_seen: false,
             is_framed: false,
+            has_normalized_resource: false,
             lexer: Lexer::new(),
             inbox: Inbox::default(),
             open: Vec::new(),
@@ -197,6 +205,7 @@ impl Scanner {
             Ok(read) => {
                 self.inbox.scan(read.length);
                 self.work += read.work;
+                self.has_normalized_resource = read.has_normalized_resource;
                 self.next_frame();
                 Some(read.frame)
             }
@@ -389,6 +398,7 @@ impl Scanner {
             return Err(StreamError::not_well_formed("markup that is not well-formed"));
         }
         self.work += read.work;
+        self.has_normalized_resource = read.has_normalized_resource;
         self.next_frame();
         Ok(read.frame)
     }
