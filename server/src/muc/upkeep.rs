@@ -54,10 +54,18 @@ impl Rooms {
 
     /// The last node stops: all occupants are told (XEP-0045 section 11.2).
     pub async fn shut_down(&self, router: &Arc<Router>) {
-        let rooms: Vec<BareJid> = self.owned.lock().keys().cloned().collect();
+        self.shut_down_where(|_| true, router).await;
+    }
+
+    /// Removes all occupants, with status 332, from this node's rooms of the matching served domains. Returns whether
+    /// there was such a room.
+    pub async fn shut_down_where(&self, is_host: impl Fn(&str) -> bool, router: &Arc<Router>) -> bool {
+        let mut rooms: Vec<BareJid> = self.owned.lock().keys().cloned().collect();
+        rooms.retain(|room| room.domain().split_once('.').is_some_and(|(_, host)| is_host(host)));
         let told =
             rooms.iter().map(|room| self.ask(room, Seat::new(room.jid(), None), Action::Shutdown, router));
         let _ = timeout(FAREWELL, join_all(told)).await;
+        !rooms.is_empty()
     }
 
     /// The database may have lost commits. Every room ends, and is claimed and read again when its replicas attach.

@@ -60,6 +60,7 @@ impl Node {
                 || stored.get(domain).is_some_and(|domain| domain.state == DomainState::Enabled)
         };
         // First, since nothing leaves for other servers from a domain that is not served.
+        self.close_rooms_but(stays).await;
         self.end_sessions_but(stays).await;
         let node = self.clone();
         let apply = move || {
@@ -71,6 +72,21 @@ impl Node {
         self.end_sessions_but(|domain| self.router.is_served(domain)).await;
         self.domains_changed.notify_one();
         Ok(())
+    }
+
+    /// Occupants from other domains keep their sessions, and would otherwise believe that they are still in the rooms.
+    async fn close_rooms_but(&self, stays: impl Fn(&str) -> bool) {
+        let mut closing: Vec<String> = self.router.domains.load().by_name.keys().cloned().collect();
+        closing.retain(|domain| !stays(domain));
+        if closing.is_empty() {
+            return;
+        }
+        let is_closing = |host: &str| closing.iter().any(|domain| domain == host);
+        let had_rooms = self.rooms.shut_down_where(is_closing, &self.router).await;
+        // Streams to other servers need time to send the presence. In a cluster they may carry that of another node's rooms.
+        if had_rooms || !self.router.is_alone() {
+            tokio::time::sleep(LAST_PRESENCE).await;
+        }
     }
 
     async fn end_sessions_but(&self, stays: impl Fn(&str) -> bool) {

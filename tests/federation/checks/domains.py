@@ -1,6 +1,7 @@
 """Domains that come and go while the server runs."""
 import lab
 from checks import long, short
+from checks.peers import join
 from clients import befriend, client
 from servers import Meerkat, meerkats
 
@@ -8,7 +9,7 @@ from servers import Meerkat, meerkats
 async def life_of_a_domain(count):
     nodes, other = await meerkats(count, 'tls.seal_key = "the seal of the lab"'), await Meerkat().start()
     first, last, name = nodes[0], nodes[-1], f"tenant-of-{nodes[0].domain}"
-    lab.publish(f"{name}. A {last.address}")
+    lab.publish(f"{name}. A {last.address}", f"conference.{name}. A {last.address}")
     pem = lab.certificate(name)
     assert f"not for {name}" in await first.ctl(f"domain add {name} --certificate {other.pem} --key {other.pem}", 1)
     await first.ctl(f"domain add {name} --certificate {pem} --key {other.pem}", 1)
@@ -18,10 +19,20 @@ async def life_of_a_domain(count):
     assert not any(key_line in file.read_bytes() for file in first.folder.glob("data/meerkat.db*"))
     juliet, romeo = await client(last, domain=name), await client(other)
     await befriend(romeo, juliet)
+    neighbour, rooms = await client(first), [f"hall{number}@conference.{name}" for number in range(2 * count)]
+    for room in rooms:
+        await join(juliet, room)
+        juliet.send(f"<message type='groupchat' to='{room}'><body>welcome</body></message>")
+        await juliet.expect("<body>welcome", room)
+        await join(romeo, room)
+        await join(neighbour, room)
 
     await first.ctl(f"domain disable {name}")
     await juliet.expect("host-gone")
     await romeo.expect("type='unavailable'", juliet.full)
+    for room in rooms:
+        for occupant in (romeo, neighbour):
+            await occupant.expect("type='unavailable'", f"{room}/{occupant.user}", "code='332'")
     assert f"{name}  disabled, 1 account" in await last.ctl("domain list")
     await first.ctl(f"domain enable {name}")
     await last.stop()
