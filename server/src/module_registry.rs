@@ -10,6 +10,13 @@ use crate::router::hooks::{
     AnswerIq, OnAccountRemoval, OnDelivered, OnOffline, OnPubsub, OnReceived, OnRemote, OnRooms, OnSent,
     OnSession, RegisterAccount,
 };
+use crate::session::Session;
+
+/// PEP reports avatar changes to the modules that show a session's presence outside the roster.
+pub trait OnAvatar: Send + Sync {
+    /// Called for each local session of the account. `None`: the account has no avatar that everybody may read.
+    fn on_avatar_change(&self, session: &Session, hash: Option<&str>);
+}
 
 /// The askers whom a handler answers, and about whom.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -40,6 +47,7 @@ pub struct ModuleRegistry {
     pub remote: Vec<(&'static str, Arc<dyn OnRemote>)>,
     pub account_removal: Vec<Arc<dyn OnAccountRemoval>>,
     pub rooms: Option<Arc<dyn OnRooms>>,
+    pub avatar: Vec<Arc<dyn OnAvatar>>,
     pub pubsub: Option<Box<dyn OnPubsub>>,
     /// By namespace of the query.
     pub server_iq: HashMap<&'static str, (&'static str, Arc<dyn AnswerIq>)>,
@@ -136,6 +144,10 @@ impl RegistryBuilder {
 
     pub fn on_rooms(&mut self, hook: Arc<dyn OnRooms>) {
         self.registry.rooms = Some(hook);
+    }
+
+    pub fn on_avatar(&mut self, hook: Arc<dyn OnAvatar>) {
+        self.registry.avatar.push(hook);
     }
 
     pub fn on_pubsub(&mut self, hook: Box<dyn OnPubsub>) {

@@ -1,7 +1,8 @@
 //! A room's messages: their order, the recent ones in memory, and their form in the archive.
 //!
 //! A stored message is addressed to the room, and ends with its sender as XEP-0313 section 5.1.2 shows it and the request
-//! that it came of: `<x xmlns='…muc#user'><item jid='JID'/></x><request xmlns='urn:meerkat:room' id='NODE-NUMBER'/>`.
+//! that it came of: `<x xmlns='…muc#user'><item affiliation='…' role='…' jid='JID'/></x>` and
+//! `<request xmlns='urn:meerkat:room' id='NODE-NUMBER'/>`.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -9,7 +10,9 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Element, Jid, Stanza, date, ns};
 
+use super::affiliation::{self, Affiliation};
 use super::link::Weighed;
+use super::occupant;
 use crate::router::Router;
 use crate::storage::{AccountNumber, Draft, MessageId, Millis, Owner, RemoteJidHash, Role, Saved};
 
@@ -62,9 +65,14 @@ impl Mark {
 }
 
 impl Message {
-    pub(super) fn draft(&self, room: AccountNumber) -> Draft {
+    pub(super) fn draft(
+        &self,
+        room: AccountNumber,
+        affiliation: Affiliation,
+        role: affiliation::Role,
+    ) -> Draft {
         let mut stanza = Stanza { to: self.stanza.from.as_ref().map(Jid::to_bare), ..self.stanza.clone() };
-        let item = Element::new("item", ns::MUC_USER).attr("jid", self.sender.as_str());
+        let item = occupant::item(affiliation, role).attr("jid", self.sender.as_str());
         stanza.payload.push(&Element::new("x", ns::MUC_USER).child(item));
         stanza.payload.push(
             &Element::new("request", STORED).attr("id", format!("{}-{}", self.request.0, self.request.1)),

@@ -11,6 +11,9 @@ use xmpp_core::{BareJid, Element, Jid, Stanza, Type, ns};
 use super::affiliation::{Affiliation, Role};
 use crate::session::{Addressing, Delivery, Session};
 
+/// The status code for a nick that the room has changed. Only the occupant itself receives it.
+const NICK_CHANGED: u16 = 210;
+
 /// A real address, and the session that has it: the late end of an old session never removes its successor.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Seat {
@@ -97,6 +100,16 @@ impl Note {
     pub fn answering(stanza: &Stanza) -> Note {
         Note { id: stanza.id.as_deref().map(str::to_owned), ..Note::default() }
     }
+
+    /// Answers an available presence, with status 210 unless the occupant got exactly the nick that it requested (XEP-0045
+    /// sections 7.2.2 and 7.6).
+    pub fn confirming(presence: &Stanza, address: &Jid) -> Note {
+        // The client's reader marks a nick that was changed when its JID was parsed.
+        let is_marked = |x: Element| x.elements().any(|child| *child == status(NICK_CHANGED));
+        let is_changed = presence.to.as_ref().is_some_and(|requested| requested != address)
+            || presence.payload.get("x", ns::MUC_USER).is_some_and(is_marked);
+        Note { codes: is_changed.then_some(NICK_CHANGED).into_iter().collect(), ..Note::answering(presence) }
+    }
 }
 
 impl Occupant {
@@ -154,7 +167,8 @@ impl Occupant {
             .attr_opt("nick", note.new_nick.as_ref())
             .children(note.actor.iter().map(|nick| Element::new("actor", ns::MUC_USER).attr("nick", nick)))
             .children(note.reason.iter().map(|reason| Element::new("reason", ns::MUC_USER).text(reason)));
-        let codes = is_own.then_some(110).into_iter().chain(note.codes.iter().copied());
+        let codes = note.codes.iter().copied().filter(|code| is_own || *code != NICK_CHANGED);
+        let codes = is_own.then_some(110).into_iter().chain(codes);
         let x = Element::new("x", ns::MUC_USER)
             .child(item)
             .children(codes.map(status))
@@ -192,4 +206,13 @@ pub fn absence(address: Jid, codes: &[u16]) -> Stanza {
 pub fn status_message(room: &BareJid, codes: Vec<u16>) -> Stanza {
     let x = Element::new("x", ns::MUC_USER).children(codes.into_iter().map(status));
     Stanza::message(Type::Groupchat).with_from(room.jid()).with_child(&x)
+}
+
+/// XEP-0153 section 3.1. An empty hash means that there is no avatar.
+pub fn avatar_update(hash: &str) -> Element {
+    Element::new("x", ns::VCARD_UPDATE).child(Element::new("photo", ns::VCARD_UPDATE).text(hash))
+}
+
+pub fn avatar_hash(presence: &Stanza) -> Option<String> {
+    Some(presence.payload.get("x", ns::VCARD_UPDATE)?.find("photo", ns::VCARD_UPDATE)?.content())
 }

@@ -10,12 +10,23 @@ use xmpp_core::{BareJid, Stanza};
 use super::occupant::Seat;
 use super::replica::{Carried, Event, Replica};
 use super::{Rooms, is_light};
+use crate::module_registry::OnAvatar;
 use crate::router::Router;
 use crate::router::hooks::{Answer, OnSession};
 use crate::session::Session;
 
 /// A session takes so much about its rooms to its next node. It is put out of those that do not fit.
 const CARRIED_BYTES: usize = 2 << 20;
+
+/// The hash is an item ID that the client chose, and must not inflate presence beyond its limit.
+const AVATAR_HASH_BYTES: usize = 128;
+
+impl OnAvatar for Rooms {
+    fn on_avatar_change(&self, session: &Session, hash: Option<&str>) {
+        let hash = hash.filter(|hash| hash.len() <= AVATAR_HASH_BYTES).unwrap_or_default();
+        self.each_replica(session, |replica| replica.change_avatar(session, hash));
+    }
+}
 
 impl OnSession for Rooms {
     fn on_unavailable(&self, session: &Session, presence: &Stanza) {

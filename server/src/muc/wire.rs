@@ -148,7 +148,8 @@ pub struct Request {
 #[derive(Clone, Serialize, Deserialize)]
 pub enum Action {
     Stanza(Stanza),
-    /// The operator's, with the rights of an owner.
+    /// The operator's, with the rights of an owner. A presence is the server's own: it carries the requester's new avatar
+    /// hash, and is addressed to the room's bare JID, so that earlier releases ignore it.
     Command(Stanza),
     /// The operator makes the room, with the requester as its owner.
     Create,
@@ -259,7 +260,9 @@ impl Weighed for Entry {
             Entry::Present { occupant, .. } | Entry::Left { occupant, .. } => occupant.bytes(),
             Entry::Message(message) | Entry::Retracted(message) => message.stanza.bytes(),
             Entry::Notice(_, stanza) => stanza.bytes(),
-            Entry::Direct(direct) => direct.stanza.bytes(),
+            Entry::Direct(direct) => {
+                direct.stanza.bytes() + direct.to.iter().map(|to| to.as_str().len()).sum::<usize>()
+            }
             Entry::Decided(outcome) => match &**outcome {
                 Ok(Reply::Element(element)) => element.to_xml().len(),
                 _ => HEADER_BYTES,

@@ -57,6 +57,20 @@ async def guests_of_each_peer():
     await asyncio.gather(*(visit(server, peer) for peer in peers))
 
 
+@short
+async def a_bounced_invitation_grants_no_membership():
+    server, peer = await asyncio.gather(Meerkat(OPEN).start(), Prosody().start())
+    host, guest, room = await client(server), await client(peer), f"family@conference.{server.domain}"
+    await join(host, room)
+    await server.ctl(f"muc changeRoomConfiguration --room {room} --set membersonly=1")
+    for invitee in (guest.jid, f"mistyped@{peer.domain}"):
+        host.send(f"<message to='{room}'><x xmlns='http://jabber.org/protocol/muc#user'><invite to='{invitee}'/></x></message>")
+    await guest.expect("<invite", host.jid)
+    await host.expect("type='error'", room, f"mistyped@{peer.domain} cannot be invited")
+    members = await server.ctl(f"muc listRoomAffiliations --room {room} --affiliation member")
+    assert guest.jid in members and "mistyped" not in members, members
+
+
 @long
 async def guests_stay_through_a_crash_and_ghosts_go():
     server, peer = await asyncio.gather(Meerkat(OPEN).start(), Prosody().start())

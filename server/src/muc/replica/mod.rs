@@ -20,7 +20,7 @@ use xmpp_core::{BareJid, Jid, Stanza, Type};
 
 use super::link::{Inbox, Link, RETRY, Weighed};
 use super::log::RequestId;
-use super::occupant::{Occupant, Seat};
+use super::occupant::{Occupant, Seat, avatar_update};
 use super::wire::{Action, Entry, Item, Outcome, PeerMessage, Request, ToOwner, ToReplica};
 use super::{IDLE, Rooms, busy, is_light};
 use crate::router::{Router, Undecided, in_doubt};
@@ -343,6 +343,16 @@ impl Replica {
             .get(&seat.jid)
             .filter(|follower| follower.seat == *seat && !follower.is_out())
             .map(|follower| &follower.own.address)
+    }
+
+    /// Asks the room to put a new avatar hash into the session's presence.
+    pub fn change_avatar(&mut self, session: &Session, hash: &str) {
+        let seat = Seat::of(session);
+        if !self.view.is_light && self.address_of(&seat).is_some() {
+            let update =
+                Stanza::presence(Type::None).with_to(self.view.room.jid()).with_child(&avatar_update(hash));
+            self.request(seat, Action::Command(update));
+        }
     }
 
     /// The session has become unavailable, or ends.

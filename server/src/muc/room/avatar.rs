@@ -1,13 +1,15 @@
-//! A room's avatar, in its vCard (XEP-0486).
+//! A room's avatar, in its vCard (XEP-0486), and the avatar hashes in its occupants' presence (XEP-0153, XEP-0398).
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use sha1::{Digest, Sha1};
-use xmpp_core::{Element, StanzaError, ns};
+use xmpp_core::{Element, Stanza, StanzaError, Type, ns};
 
+use super::presence::PRESENCE_BURST;
 use super::{Actor, Room};
 use crate::muc::affiliation::Affiliation;
 use crate::muc::config::within;
+use crate::muc::occupant::{Occupant, avatar_hash, avatar_update};
 use crate::muc::record::Record;
 use crate::muc::store_away;
 use crate::storage::ItemChange;
@@ -36,12 +38,55 @@ impl Room {
             .take(PHOTOS)
             .map(|data| STANDARD.decode(data).map(|image| hex::encode(Sha1::digest(image))))
             .collect();
-        let avatar_hashes =
+        let avatar_hashes: Vec<String> =
             hashes.map_err(|_| StanzaError::bad_request().with_text("BINVAL is not base64"))?;
         let before = self.state();
+        let is_new_avatar = avatar_hashes.first() != self.record.avatar_hashes.first();
         let record = Record { avatar_hashes, configured: self.record.configured + 1, ..self.record.clone() };
         self.commit(record, &[], Some(ItemChange::new(COLLECTION, KEY, Some(xml.into())))).await?;
         self.announce_change(before.as_deref());
+        if is_new_avatar {
+            self.send_to_all(&self.avatar_presence());
+        }
         Ok(())
+    }
+
+    /// XEP-0486 discourages presence from the room's bare JID, but Monal, Dino and Siskin learn of an avatar in no other
+    /// way, and Prosody and ejabberd send it.
+    pub(super) fn avatar_presence(&self) -> Stanza {
+        let hash = self.record.avatar_hashes.first().map_or("", String::as_str);
+        Stanza::presence(Type::None).with_from(self.jid.jid()).with_child(&avatar_update(hash))
+    }
+
+    /// The occupant's account has changed its avatar. All sessions of the nick are updated at once and keep their order, so
+    /// that the others receive one presence in which only the hash differs.
+    pub(super) fn change_occupant_avatar(&mut self, actor: &Actor, update: &Stanza) {
+        let (Some(own), Some(hash)) = (&actor.occupant, avatar_hash(update)) else { return };
+        let mut occupant = Occupant::clone(own);
+        let mut has_changed = false;
+        for (seat, shown) in &mut occupant.sessions {
+            let presence = self.postponed.get_mut(&seat.jid).unwrap_or(shown);
+            let current = avatar_hash(presence);
+            // XEP-0398 section 4: an empty photo from the client stays.
+            let has_opted_out = current.as_deref() == Some("") && !self.cleared_avatars.contains(&seat.jid);
+            if has_opted_out || current.unwrap_or_default() == hash {
+                continue;
+            }
+            presence.payload.retain(|child| child.ns != ns::VCARD_UPDATE);
+            presence.payload.push(&avatar_update(&hash));
+            if hash.is_empty() {
+                self.cleared_avatars.insert(seat.jid.clone());
+            }
+            has_changed = true;
+        }
+        if !has_changed {
+            return;
+        }
+        let (seat, presence) = occupant.newest();
+        if self.presence_rate.take(&seat.jid, PRESENCE_BURST) {
+            self.put_occupant(occupant, None, None);
+        } else {
+            self.postponed.entry(seat.jid.clone()).or_insert_with(|| presence.clone());
+        }
     }
 }

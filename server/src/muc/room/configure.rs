@@ -116,7 +116,7 @@ impl Room {
             let destroyed =
                 Some(Destroyed { until: self.router.now() + REMEMBERED, owners, alternate, reason });
             // The room is gone all the same.
-            let _ = self.create(Record { destroyed, ..Record::default() }, Vec::new()).await;
+            let _ = self.create(Record { destroyed, ..Record::default() }, Vec::new(), None).await;
         }
         Ok(())
     }

@@ -19,6 +19,8 @@ use crate::muc::wire::{Direct, Entry, Item, Outcome, PeerMessage, Position, Room
 const REPORTS: Duration = Duration::from_millis(500);
 /// A node whose link takes nothing is detached when so much waits for it besides its snapshot.
 const UNSENT_BYTES: usize = 8 << 20;
+/// Keeps an entry smaller than a slice, even with the longest JIDs.
+const RECIPIENTS_PER_ENTRY: usize = 64;
 
 pub struct Home {
     pub link: Link<Entry>,
@@ -316,6 +318,20 @@ impl Room {
                 seats.iter().filter(|(home, _)| *home == node).map(|(_, jid)| (*jid).clone()).collect();
             (!to.is_empty()).then(|| Entry::Direct(Box::new(Direct { to, ..direct.clone() })))
         });
+    }
+
+    /// Unlike a notice, this also reaches a follower that is catching up, such as a phone that has hibernated for long.
+    pub(super) fn send_to_all(&mut self, stanza: &Stanza) {
+        let seats = self.occupants.values().flat_map(|occupant| occupant.seats());
+        let seats: Vec<_> = seats.map(|seat| (self.home_of(seat), seat.jid.clone())).collect();
+        for seats in seats.chunks(RECIPIENTS_PER_ENTRY) {
+            self.publish_each(|node| {
+                let to: Vec<Jid> =
+                    seats.iter().filter(|(home, _)| *home == node).map(|(_, jid)| jid.clone()).collect();
+                let direct = Direct { to, stanza: stanza.clone(), saved: None, request: None };
+                (!direct.to.is_empty()).then(|| Entry::Direct(Box::new(direct)))
+            });
+        }
     }
 
     /// False: there is no such occupant.

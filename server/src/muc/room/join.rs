@@ -6,6 +6,7 @@ use aws_lc_rs::constant_time::verify_slices_are_equal;
 use xmpp_core::{BareJid, Condition, Element, ErrorType, Jid, Stanza, StanzaError, date, ns};
 
 use super::Room;
+use super::stored::MemberChanges;
 use crate::muc::affiliation::{Affiliation, Role};
 use crate::muc::config::RoomConfig;
 use crate::muc::log::{Log, Message};
@@ -13,6 +14,7 @@ use crate::muc::nick;
 use crate::muc::occupant::{Note, Occupant, Seat};
 use crate::muc::record::Record;
 use crate::muc::wire::Joiner;
+use crate::percent;
 use crate::storage::Millis;
 use crate::storage::archive::{End, Filter};
 use crate::storage::refusal::KEY_BYTES;
@@ -63,15 +65,12 @@ impl Room {
             (self.record.config.non_anonymous, 100),
             (self.is_archived(), 170),
             (is_new || self.record.locked_until > 0, 201),
-            (occupant.address != address, 210),
         ];
-        let codes = codes.into_iter().filter_map(|(holds, code)| holds.then_some(code)).collect();
-        let own = Note {
-            codes,
-            more: Some(self.version_element(None, self.record.version)),
-            ..Note::answering(presence)
-        };
-        let before = self.affiliations_since(x, occupant.affiliation);
+        let mut own = Note::confirming(presence, &occupant.address);
+        own.codes.splice(..0, codes.into_iter().filter_map(|(holds, code)| holds.then_some(code)));
+        own.more = Some(self.version_element(None, self.record.version));
+        let mut before = self.affiliations_since(x, occupant.affiliation);
+        before.extend((!self.record.avatar_hashes.is_empty()).then(|| self.avatar_presence()));
         self.put_occupant(occupant, None, Some(Joiner { seat: seat.clone(), before, own, history }));
         Ok(())
     }
@@ -83,7 +82,7 @@ impl Room {
             .as_ref()
             .filter(|destroyed| !destroyed.owners.contains(owner) && !self.is_abandoned())
         {
-            let address = destroyed.alternate.as_ref().map(|alternate| format!("xmpp:{alternate}?join"));
+            let address = destroyed.alternate.as_ref().map(join_uri);
             let gone = StanzaError::new(Condition::Gone)
                 .with_text(destroyed.reason.as_deref().unwrap_or("the room was destroyed"));
             return Err(StanzaError { address, ..gone });
@@ -91,11 +90,16 @@ impl Room {
         self.check_may_create(owner)?;
         let settings = &self.config().modules.muc;
         let locked_until = if settings.lock_new_rooms { self.router.now() + LOCKED } else { 0 };
-        self.create_owned(
-            Record { config: RoomConfig::new(settings), locked_until, ..Record::default() },
-            owner,
-        )
-        .await
+        let record = Record { config: RoomConfig::new(settings), locked_until, ..Record::default() };
+        self.create(record, self.sole_owner(owner), Some(owner)).await
+    }
+
+    /// Opens a new room with its default configuration. Dino and most bots never submit the form of section 10.1, so the
+    /// owner's first message or invitation does this too. After a failure the lock's timeout opens the room.
+    pub(super) async fn unlock(&mut self) {
+        if self.record.locked_until > 0 {
+            let _ = self.change_record(|record| record.locked_until = 0).await;
+        }
     }
 
     pub(super) async fn create_for_operator(&mut self, owner: &BareJid) -> Result<(), StanzaError> {
@@ -103,11 +107,11 @@ impl Room {
             return Err(StanzaError::conflict().with_text(format!("the room {} exists already", self.jid)));
         }
         let config = RoomConfig { persistent: true, ..RoomConfig::new(&self.config().modules.muc) };
-        self.create_owned(Record { config, ..Record::default() }, owner).await
+        self.create(Record { config, ..Record::default() }, self.sole_owner(owner), None).await
     }
 
-    async fn create_owned(&mut self, record: Record, owner: &BareJid) -> Result<(), StanzaError> {
-        self.create(record, vec![(owner.clone(), self.member_as(owner, Affiliation::Owner))]).await
+    fn sole_owner(&self, owner: &BareJid) -> MemberChanges {
+        vec![(owner.clone(), self.member_as(owner, Affiliation::Owner))]
     }
 
     /// The conditions that hold for as long as somebody is in.
@@ -246,4 +250,11 @@ impl Room {
         self.history = Some(Log::default());
         messages.iter().for_each(|message| self.add_to_history(message));
     }
+}
+
+/// RFC 5122 section 2.2. Room names such as `#help` or `why?` have characters with a meaning in a URI.
+fn join_uri(room: &Jid) -> String {
+    let local = room.local().map(|local| percent::encode(local) + "@").unwrap_or_default();
+    let nick = room.resource().map(|nick| format!("/{}", percent::encode(nick))).unwrap_or_default();
+    format!("xmpp:{local}{}{nick}?join", room.domain())
 }

@@ -137,7 +137,7 @@ impl Room {
         } else {
             Affiliation::Owner
         };
-        if changes.insert(creator, own).is_some() {
+        if changes.insert(creator.clone(), own).is_some() {
             return Err(
                 StanzaError::bad_request().with_text("the creator is not among the occupants that it names")
             );
@@ -149,8 +149,8 @@ impl Room {
             archived: config.modules.muc.archive,
             ..RoomConfig::default()
         };
-        self.create(Record { config, fields, version: 1, ..Record::default() }, self.as_members(&changes))
-            .await?;
+        let record = Record { config, fields, version: 1, ..Record::default() };
+        self.create(record, self.as_members(&changes), Some(&creator)).await?;
         self.announce_members(&changes, changes.keys().cloned().collect(), None, request).await;
         Ok(())
     }
@@ -291,7 +291,7 @@ impl Room {
             )
         });
         // The change stands, also where its note cannot be archived (section 6.2.2).
-        let drafts = self.is_archived().then(|| archived.draft(self.number()));
+        let drafts = self.is_archived().then(|| self.draft(&archived));
         let id = self.save(drafts.into_iter().collect()).await.ok().and_then(|mut ids| ids.pop());
         self.append(live, id);
         for jid in newcomers {

@@ -8,7 +8,7 @@ use xmpp_core::{ChildRef, Jid, Kind, Stanza, StanzaError, Type, ns};
 use super::moderate::{FASTEN, MODERATION_0};
 use super::repeats::Archived;
 use super::{Actor, Origin, Room, Tenure};
-use crate::muc::affiliation::Role;
+use crate::muc::affiliation::{Affiliation, Role};
 use crate::muc::config::{TEXT_BYTES, within};
 use crate::muc::is_light;
 use crate::muc::log::{self, Mark, Message};
@@ -50,31 +50,52 @@ impl Room {
             return;
         }
         let to_save = accepted.iter().flatten().flatten().filter(|message| self.is_saved(&message.stanza));
-        let mut ids = self
-            .save(to_save.map(|message| message.draft(self.number())).collect())
-            .await
-            .map(Vec::into_iter);
-        let mut append = |message: Message| match (self.is_saved(&message.stanza), &mut ids) {
-            (true, Err(error)) => Err(error.clone()),
-            (true, Ok(ids)) => {
-                self.append(message, ids.next());
-                Ok(())
-            }
-            (false, _) => self.check_majority().map(|()| self.append(message, None)),
+        let drafts = to_save.map(|message| self.draft(message)).collect();
+        let mut ids = self.save(drafts).await.map(Vec::into_iter);
+        let mut unlocks = false;
+        let mut append = |message: Message| -> Result<(), StanzaError> {
+            let id = match (self.is_saved(&message.stanza), &mut ids) {
+                (true, Err(error)) => return Err(error.clone()),
+                (true, Ok(ids)) => ids.next(),
+                (false, _) => self.check_majority().map(|()| None)?,
+            };
+            // Only owners can write to a locked room. A chat state may be sent while the form is still open.
+            unlocks |= self.record.locked_until > 0
+                && (message.stanza.payload.has("body", ns::CLIENT) || is_worth_archiving(&message.stanza));
+            self.append(message, id);
+            Ok(())
         };
         let outcomes: Vec<_> =
             accepted.into_iter().map(|message| message?.map(&mut append).transpose()).collect();
         for ((origin, _), outcome) in batch.iter().zip(outcomes) {
             self.answer(*origin, outcome.map(|_| Reply::Done));
         }
+        if unlocks {
+            Box::pin(self.unlock()).await;
+        }
     }
 
     /// One message in a commit of its own.
     pub(super) async fn say(&mut self, message: Message) -> Result<(), StanzaError> {
-        let drafts = self.is_saved(&message.stanza).then(|| message.draft(self.number()));
+        let drafts = self.is_saved(&message.stanza).then(|| self.draft(&message));
         let id = self.save(drafts.into_iter().collect()).await?.pop();
         self.append(message, id);
         Ok(())
+    }
+
+    /// The stored form of a message, with its sender's current affiliation and role.
+    pub(super) fn draft(&self, message: &Message) -> Draft {
+        let (affiliation, role) = match self.occupant_of(&message.sender) {
+            Some(sender) => (sender.affiliation, sender.role),
+            None => match self.affiliation_of(&message.sender.bare()) {
+                // MUC Light has no roles. MongooseIM derives them from the affiliation.
+                member if member >= Affiliation::Member && is_light(&self.jid) => {
+                    (member, member.default_role(false))
+                }
+                other => (other, Role::None),
+            },
+        };
+        message.draft(self.number(), affiliation, role)
     }
 
     pub(super) async fn save(&mut self, drafts: Vec<Draft>) -> Result<Vec<MessageId>, StanzaError> {

@@ -5,6 +5,7 @@
 mod admin;
 mod avatar;
 mod configure;
+mod corrections;
 mod disco;
 mod hats;
 mod homes;
@@ -46,6 +47,7 @@ use crate::router::Router;
 use crate::storage::{AccountNumber, Fence};
 use crate::telemetry::bound::Bound;
 use homes::Home;
+use invite::SentInvitation;
 pub use stored::Claims;
 pub use task::spawn;
 
@@ -84,6 +86,10 @@ struct Room {
     voices: HashMap<BareJid, Role>,
     /// The nicks and addresses of those who wait for an admin's approval.
     applicants: VecDeque<(String, BareJid)>,
+    /// The most recent invitations, newest first.
+    invitations: VecDeque<SentInvitation>,
+    /// Sessions whose empty `<photo/>` was set by the server, and therefore is not an opt-out by the client.
+    cleared_avatars: HashSet<Jid>,
     presence_rate: RateLimit,
     invitation_rate: RateLimit,
     /// Since when nobody is in it, if nobody is.
@@ -134,12 +140,17 @@ impl Room {
     async fn stanza(&mut self, actor: &Actor, stanza: &Stanza, request: &Request) -> Outcome {
         let to = stanza.to.as_ref().ok_or_else(StanzaError::bad_request)?;
         match (stanza.kind, stanza.type_) {
-            (_, Type::Error) => self.bounced(actor, stanza),
+            (_, Type::Error) => {
+                self.undo_bounced_invitation(actor, stanza).await;
+                self.bounced(actor, stanza);
+            }
+            (Kind::Presence, Type::None) if actor.is_operator => self.change_occupant_avatar(actor, stanza),
             (Kind::Presence, Type::Unavailable) => self.leave(actor, stanza).await,
             (Kind::Presence, _)
                 if to.is_bare() && !stanza.payload.has("x", ns::MUC) && actor.occupant.is_some() => {}
             (Kind::Presence, _) => {
                 let address = nick::address(&self.jid, to.resource().unwrap_or_default())?;
+                self.cleared_avatars.remove(&actor.jid);
                 match (stanza.payload.get("x", ns::MUC), &actor.occupant) {
                     (_, Some(own)) if own.address != address => {
                         self.change_nick(&request.from, own, address, stanza)?

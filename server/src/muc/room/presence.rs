@@ -15,7 +15,7 @@ use crate::muc::occupant::{Note, Occupant, Seat};
 use crate::muc::wire::{Entry, Joiner, Outcome, Reply};
 
 /// Changes of one session's presence that are shown at once within ten seconds. Then the newest is, once a second.
-const PRESENCE_BURST: u32 = 20;
+pub(super) const PRESENCE_BURST: u32 = 20;
 /// A session's last words.
 const FAREWELL_BYTES: usize = 2_048;
 
@@ -98,6 +98,7 @@ impl Room {
         for seat in leaving.seats() {
             self.seats.remove(&seat.jid);
             self.postponed.remove(&seat.jid);
+            self.cleared_avatars.remove(&seat.jid);
             self.changed_guests.extend(seat.session().is_none().then(|| seat.jid.clone()));
         }
         let mut staying = Occupant::clone(&before);
@@ -181,11 +182,9 @@ impl Room {
     pub(super) fn show_presence(&mut self, session: &Jid, presence: &Stanza) {
         let Some(own) = self.occupant_of(session) else { return };
         let Some(seat) = own.seats().find(|seat| seat.jid == *session) else { return };
-        self.put_occupant(
-            self.with_session(&own.address, seat, presence),
-            presence.id.is_some().then(|| Note::answering(presence)),
-            None,
-        );
+        let note = Some(Note::confirming(presence, &own.address))
+            .filter(|note| note.id.is_some() || !note.codes.is_empty());
+        self.put_occupant(self.with_session(&own.address, seat, presence), note, None);
     }
 
     /// The session changes alone, unless the new nick is only another spelling of the one that it shares.
@@ -218,8 +217,8 @@ impl Room {
             leaving,
             Note { new_nick: Some(renamed.nick().to_owned()), ..Note::with_code(303) },
         );
-        let codes = if renamed.address == address { Vec::new() } else { vec![210] };
-        self.put_occupant(renamed, Some(Note { codes, ..Note::answering(presence) }), None);
+        let note = Note::confirming(presence, &renamed.address);
+        self.put_occupant(renamed, Some(note), None);
         Ok(())
     }
 

@@ -72,15 +72,26 @@ impl Room {
         Ok(saved.first().and_then(|saved| Message::read(saved, self.number(), &self.router)))
     }
 
-    pub(super) async fn bury(&mut self, mut message: Message, retracted: Element) -> Result<(), StanzaError> {
-        // An author does not cover a moderator's tombstone, nor anybody a retraction.
-        if message.stanza.payload.has_ns(ns::RETRACTION) && !message.stanza.payload.has("body", ns::CLIENT) {
-            return Ok(());
+    /// Replaces a message with a tombstone, together with its original and all corrections.
+    pub(super) async fn bury(&mut self, message: Message, retracted: Element) -> Result<(), StanzaError> {
+        let retracted = retracted.attr("stamp", date::format_utc(self.router.now()));
+        for version in self.versions_of(message).await? {
+            // An author does not cover a moderator's tombstone, nor anybody a retraction.
+            if !version.is_retraction {
+                self.write_tombstone(version.emptied, &retracted).await?;
+            }
         }
-        message.stanza.payload.retain(|child| child.ns == ns::OCCUPANT_ID);
-        message.stanza.payload.push(&retracted.attr("stamp", date::format_utc(self.router.now())));
+        Ok(())
+    }
+
+    async fn write_tombstone(
+        &mut self,
+        mut message: Message,
+        retracted: &Element,
+    ) -> Result<(), StanzaError> {
+        message.stanza.payload.push(retracted);
         let id = message.mark.id();
-        let tombstone = message.draft(self.number()).stanza;
+        let tombstone = self.draft(&message).stanza;
         if message.mark.unsaved == 0 {
             self.write(|fence| RoomWrite::Retract { fence, id, tombstone }).await?;
         }

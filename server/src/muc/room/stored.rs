@@ -89,12 +89,16 @@ impl Room {
     }
 
     pub(super) fn check_may_create(&self, creator: &BareJid) -> Result<(), StanzaError> {
-        let most = self.config().modules.muc.rooms_per_day;
-        if most == 0 || !self.router.is_ours(creator.domain()) {
+        if self.config().modules.muc.rooms_per_day == 0 || !self.router.is_ours(creator.domain()) {
             return Err(
                 StanzaError::not_allowed().with_text("there is no such room, and you may not make one here")
             );
         }
+        Ok(())
+    }
+
+    fn count_creation(&self, creator: &BareJid) -> Result<(), StanzaError> {
+        let most = self.config().modules.muc.rooms_per_day;
         if !self.rooms.creations.lock().take(creator, most) {
             self.router.metrics.refused(Bound::RoomsPerDay);
             return Err(busy(&format!("an account makes at most {most} rooms in a day")));
@@ -102,8 +106,13 @@ impl Room {
         Ok(())
     }
 
-    /// Takes the place of a destroyed room, too.
-    pub(super) async fn create(&mut self, record: Record, members: MemberChanges) -> Result<(), StanzaError> {
+    /// Also replaces a destroyed room. Only a request that passes all checks counts against its creator's daily limit.
+    pub(super) async fn create(
+        &mut self,
+        record: Record,
+        members: MemberChanges,
+        creator: Option<&BareJid>,
+    ) -> Result<(), StanzaError> {
         self.check_majority()?;
         self.check_count(&members)?;
         let store = self.router.store.clone();
@@ -115,6 +124,7 @@ impl Room {
                 StanzaError::not_allowed().with_text(format!("the name looks like that of the room {alike}"))
             );
         }
+        creator.map_or(Ok(()), |creator| self.count_creation(creator))?;
         self.remove().await?;
         let create = RoomWrite::Create {
             jid: self.jid.clone(),
@@ -146,7 +156,7 @@ impl Room {
             let jid = self.jid.clone();
             self.write(|fence| RoomWrite::Remove { fence, jid }).await?;
             (self.fence, self.record, self.members, self.reserved) = Default::default();
-            (self.log, self.history, self.voices, self.applicants) = Default::default();
+            (self.log, self.history, self.voices, self.applicants, self.invitations) = Default::default();
         }
         Ok(())
     }
@@ -228,7 +238,7 @@ impl Room {
         store_away(error)
     }
 
-    fn check_count(&self, changes: &[(BareJid, Member)]) -> Result<(), StanzaError> {
+    pub(super) fn check_count(&self, changes: &[(BareJid, Member)]) -> Result<(), StanzaError> {
         let added =
             changes.iter().filter(|(jid, member)| is_kept(member) && !self.members.contains_key(jid)).count();
         let most = self.config().modules.muc.affiliations;

@@ -53,6 +53,8 @@ pub fn spawn(rooms: Arc<Rooms>, router: Arc<Router>, jid: BareJid) -> Arc<RoomIn
         postponed,
         voices,
         applicants,
+        invitations: Default::default(),
+        cleared_avatars: Default::default(),
         presence_rate: RateLimit::per(PRESENCE_WINDOW),
         invitation_rate: RateLimit::per(Duration::from_secs(60)),
         emptied: Instant::now(),
@@ -181,7 +183,7 @@ impl Room {
         if self.is_abandoned() && self.emptied.elapsed() >= IDLE && !self.rooms.is_cut_off() {
             let _ = self.remove().await;
         } else if (1..now).contains(&self.record.locked_until) {
-            let _ = self.change_record(|record| record.locked_until = 0).await;
+            self.unlock().await;
         }
     }
 

@@ -176,8 +176,14 @@ impl Pubsub {
         // Of two at once the later one reads later.
         let _turn = router.lock_accounts(std::slice::from_ref(&account)).await;
         let Some(items) = self.own_last_items(&account, &router).await else { return };
-        let hash = shown_hash(&items, true);
+        let (hash, public_hash) = (shown_hash(&items, true), shown_hash(&items, false));
         for session in router.sessions_of(&account) {
+            // Before the presence lock, which must not be held while a room's replica is locked.
+            router
+                .modules()
+                .avatar
+                .iter()
+                .for_each(|hook| hook.on_avatar_change(&session, public_hash.as_deref()));
             let _turn = session.presence_lock.lock();
             let Some(own) = session.presence().filter(|_| session.ended().is_none()) else { continue };
             let before = hash_in(&own.stanza);
