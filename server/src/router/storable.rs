@@ -3,6 +3,10 @@
 
 use xmpp_core::{Kind, Stanza, Type, ns};
 
+/// Jingle Message Initiation (XEP-0353), in both of its namespaces.
+pub const JINGLE_MESSAGE: &str = "urn:xmpp:jingle-message:0";
+pub const JINGLE_MESSAGE_1: &str = "urn:xmpp:jingle-message:1";
+
 /// Every normal and chat message, but those marked `no-store` (XEP-0334 section 4.2) and those that
 /// say nothing: only chat states, a thread, an origin-id, hints.
 pub fn is_queued(stanza: &Stanza) -> bool {
@@ -51,6 +55,8 @@ fn says_something(name: &str, of: &str) -> bool {
         | ns::OMEMO_LEGACY
         | ns::OMEMO
         | ns::OPENPGP => true,
+        // A device that catches up learns of missed calls. Dino and Movim add no `<store/>` hint.
+        JINGLE_MESSAGE | JINGLE_MESSAGE_1 => true,
         _ => false,
     }
 }
