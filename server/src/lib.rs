@@ -51,3 +51,4 @@ pub mod telemetry;
 pub mod testing;
 pub mod tls;
 pub mod uploads;
+mod xmpp_uri;

@@ -1,16 +1,21 @@
 //! A session between two connections: it loses one, hibernates, and is resumed by another (XEP-0198 section 5;
 //! delivery: resume-whole, resume-after-death, numbered-when-written).
 
+use std::time::Duration;
+
 use tokio::time::Instant;
 use xmpp_core::sm::{self, HandledTooHigh};
 use xmpp_core::{Kind, StreamCondition, StreamError, ns};
 
-use super::resume::{close_with_conflict, tell_end};
+use super::resume::{close_with_conflict, extended_seconds, tell_end};
 use super::task::{Connection, Task};
 use crate::router::backlog::add_delay;
 use crate::session::control::Attach;
 use crate::session::{Delivery, End};
 use crate::telemetry::labels::SessionState;
+
+/// A long hibernation is extended in steps, so that it ends soon after the device's push registration does.
+const EXTENSION: Duration = Duration::from_secs(600);
 
 impl Task {
     pub(super) fn acknowledged(&mut self, h: u32) {
@@ -59,6 +64,32 @@ impl Task {
                 self.router.modules().session.iter().for_each(|(_, hook)| hook.on_hibernate(&self.session));
             }
             None => drop(self.session.end(End::Lost)),
+        }
+    }
+
+    /// Moves the end of the hibernation, if that has come and a module wants the session to stay. As in Prosody and
+    /// ejabberd, this overrides the client's `max`: the session must stay in its rooms to be notified of them.
+    pub(super) fn extend_hibernation(&mut self) {
+        let is_over =
+            self.transfer_out.is_none() && self.hibernates_until.is_some_and(|end| end <= Instant::now());
+        let Some((since, _)) = self.hibernated.filter(|_| is_over) else { return };
+        let Some(seconds) = extended_seconds(&self.router, &self.session) else { return };
+        let left =
+            Duration::from_millis((since + u64::from(seconds) * 1000).saturating_sub(self.router.now()));
+        if left < Duration::from_secs(1) {
+            return;
+        }
+        // The last step is never too short for the app to react in.
+        let is_last = left < 2 * EXTENSION;
+        self.hibernates_until = Some(Instant::now() + if is_last { left } else { EXTENSION });
+        if is_last {
+            self.announce_end_of_hibernation();
+        }
+    }
+
+    pub(super) fn announce_end_of_hibernation(&self) {
+        for (_, hook) in &self.router.modules().session {
+            hook.on_hibernation_ending(&self.session, &self.router);
         }
     }
 

@@ -60,9 +60,17 @@ pub fn enable(router: &Router, session: &Session, wanted: sm::Enable, most: Opti
         let new = || SmId::new(session.id.node.0, boot.0, session.id.number, &mut random_bytes);
         session.sm_id.get_or_init(|| Box::new(new())).encode()
     });
+    // The session keeps the short time, which is extended when it ends: push may be enabled or disabled until then.
+    let extended = extended_seconds(router, session).map(|long| wanted.max.map_or(long, |max| max.min(long)));
+    let max = seconds.map(|seconds| seconds.max(extended.unwrap_or(0)));
     let mut out = Vec::new();
-    sm::write_enabled(Enabled { id: id.as_deref(), max: seconds, location: None }, &mut out);
+    sm::write_enabled(Enabled { id: id.as_deref(), max, location: None }, &mut out);
     Enable { answer: out, resume_seconds: seconds }
+}
+
+/// The longest hibernation that a module wants for the session.
+pub(super) fn extended_seconds(router: &Router, session: &Session) -> Option<u32> {
+    router.modules().session.iter().filter_map(|(_, hook)| hook.hibernation_seconds(session)).max()
 }
 
 /// The session that `previd` means, with its reader stopped and everything it had sent decided; that of another

@@ -50,6 +50,16 @@ impl SendQueue {
         old
     }
 
+    /// Frees the places of merged presence, which would fill the queue during a hibernation of days. Does nothing if
+    /// they are too few to pay for the copy.
+    pub fn compact(&mut self) {
+        if self.iter().count() < self.len() - self.len() / 8 {
+            for delivery in std::mem::take(self).queue.into_iter().flatten() {
+                self.push(delivery);
+            }
+        }
+    }
+
     /// The queued stanzas, in order.
     pub fn iter(&self) -> impl Iterator<Item = &Arc<Delivery>> {
         self.queue.iter().flatten()

@@ -163,6 +163,7 @@ impl Task {
             tokio::select! {
                 _ = self.session.wake.notified() => {}
                 _ = timer.as_mut() => {
+                    self.extend_hibernation();
                     self.deadline_passed();
                     let deadline = self.deadline();
                     timer.as_mut().reset(deadline);
@@ -339,9 +340,19 @@ impl Task {
     fn enqueue_mail(&mut self) {
         while self.send_queue.len() < self.settings.unacknowledged_stanzas {
             let Some(delivery) = self.session.take() else { return };
+            let half = self.settings.unacknowledged_bytes / 2;
+            let had_room = self.send_queue.bytes() < half;
             self.enqueue(delivery);
             if self.send_queue.len() == self.settings.unacknowledged_stanzas {
+                self.send_queue.compact();
+            }
+            // From here on the mailbox fills, and the session ends at its limit.
+            let is_full = self.send_queue.len() == self.settings.unacknowledged_stanzas;
+            if is_full {
                 self.router.metrics.refused(Bound::UnacknowledgedStanzas);
+            }
+            if is_full || (had_room && self.send_queue.bytes() >= half) {
+                self.announce_end_of_hibernation();
             }
         }
     }

@@ -19,6 +19,10 @@ settings! {
         now unacknowledged_seconds: u32 = 15, in 1..=3_600;
         /// While another client of the account is active, a wake-up waits so long for the message to be read there.
         now grace_seconds: u32 = 10, in 0..=3_600;
+        /// A session whose device has a push registration can be resumed for this long, if that is longer than c2s.resume_seconds. It stays in its rooms meanwhile.
+        now hibernation_seconds: u32 = 259_200, in 0..=2_592_000;
+        /// A registration is deleted when its XMPP push service has answered only with permanent errors for this long.
+        now rejected_seconds: u32 = 259_200, in 1..=31_536_000;
         /// Registrations of one account. The oldest goes.
         now per_account: u32 = 10, in 1..=100;
         /// Wake-ups that one node has in hand. Further ones are found in the store a minute later.

@@ -63,6 +63,9 @@ pub struct Member {
     pub changed: u64,
     /// The room's newest message when this began: none up to there is unread.
     pub since: MessageId,
+    /// The member's choice of push notifications while not in the room. Default: on in members-only rooms.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub offline: Option<bool>,
 }
 
 /// A session of another server in a room.

@@ -10,7 +10,8 @@ use tokio::time::{sleep, timeout};
 use xmpp_core::BareJid;
 
 use super::Push;
-use super::news::{News, Priority};
+use super::news::{News, Priority, Topic};
+use super::send::{FIRST_RETRY, TryAgain};
 use crate::rate_limit::RateLimit;
 use crate::retention::DAY;
 use crate::router::Router;
@@ -19,13 +20,13 @@ use crate::storage::Millis;
 use crate::telemetry::bound::Bound;
 
 /// Conversations that one entry tells apart.
-const CONVERSATIONS: usize = 8;
+const CONVERSATIONS: usize = 32;
 /// A call waits no longer for a silent device.
 const RINGING: Millis = 2_000;
 /// Between two wake-ups of a device, so that a flood makes few.
 const BETWEEN: Duration = Duration::from_millis(100);
 const SILENT_EVERY: Duration = Duration::from_secs(900);
-const RETRY: (Duration, Duration) = (Duration::from_secs(5), Duration::from_secs(3_600));
+const LONGEST_RETRY: Duration = Duration::from_secs(3_600);
 
 pub struct AllDue {
     /// Its lock stands before that of a session's state.
@@ -61,13 +62,12 @@ pub fn add(
     given: Option<Unacknowledged>,
     router: &Arc<Router>,
 ) {
-    if news.priority == Priority::Silent && (given.is_some() || !push.due.silent.lock().take(registration, 1))
-    {
+    if news.topic == Topic::Update && (given.is_some() || !push.due.silent.lock().take(registration, 1)) {
         return;
     }
     let mut all = push.due.by_account.lock();
     if find(&mut all, account, registration).is_none() {
-        if router.metrics.push.due.value() >= push.config.load().modules.push.due.into() {
+        if push.is_full(router) {
             router.metrics.refused(Bound::Due);
             return push.recovery.after_overflow();
         }
@@ -79,7 +79,7 @@ pub fn add(
     if let Some(due) = find(&mut all, account, registration) {
         due.forget_acknowledged();
         // The task of a connected device looks up in its own time.
-        if given.is_none() || news.priority == Priority::Call {
+        if given.is_none() || news.priority() == Priority::Call {
             due.changed.notify_one();
         }
         due.given = given;
@@ -94,23 +94,25 @@ async fn run(
     changed: Arc<Notify>,
     router: Arc<Router>,
 ) {
-    let mut pause = RETRY.0;
+    let mut pause = FIRST_RETRY;
     loop {
         let silence = Millis::from(push.config.load().modules.push.unacknowledged_seconds) * 1000;
         match push.due.next(&account, registration, silence, router.now()) {
             Next::End => return router.metrics.push.due.add(-1),
             Next::Wait(millis) => _ = timeout(Duration::from_millis(millis), changed.notified()).await,
             Next::Send(news, given) => {
-                if Box::pin(push.wake(&account, registration, &news, given.as_ref(), &router)).await.is_ok() {
-                    pause = RETRY.0;
+                let sent = Box::pin(push.wake(&account, registration, &news, given.as_ref(), &router)).await;
+                let Err(TryAgain(shortest)) = sent else {
+                    pause = FIRST_RETRY;
                     sleep(BETWEEN).await;
                     continue;
-                }
+                };
                 push.due.put_back(&account, registration, news, given);
-                // A new message is worth an earlier try.
-                sleep(RETRY.0).await;
-                let _ = timeout(pause - RETRY.0, changed.notified()).await;
-                pause = RETRY.1.min(pause * 2);
+                // A new message is worth an earlier try, but not earlier than the service allows.
+                pause = pause.max(shortest);
+                sleep(with_jitter(shortest)).await;
+                let _ = timeout(with_jitter(pause - shortest), changed.notified()).await;
+                pause = LONGEST_RETRY.min(pause * 2);
             }
         }
     }
@@ -128,13 +130,16 @@ impl AllDue {
         self.by_account.lock().get(account).into_iter().flatten().for_each(|due| due.changed.notify_one());
     }
 
-    pub(super) fn mark_read(&self, account: &BareJid, peer: &BareJid) {
+    pub(super) fn mark_read(&self, account: &BareJid, peer: &BareJid, is_groupchat: bool) {
+        let is_read = |news: &News| {
+            !news.is_mixed && news.from.bare_str() == peer.as_str() && news.is_groupchat() == is_groupchat
+        };
         self.by_account
             .lock()
             .get_mut(account)
             .into_iter()
             .flatten()
-            .for_each(|due| due.news.retain(|news| news.from.bare() != *peer));
+            .for_each(|due| due.news.retain(|news| !is_read(news)));
     }
 
     pub(super) fn has(&self, account: &BareJid, registration: u64) -> bool {
@@ -152,7 +157,7 @@ impl AllDue {
             .filter(|given| given.session.is_connected())
             .map(|given| given.session.last_heard());
         let time = |news: &News| {
-            let silence = if news.priority == Priority::Call { RINGING.min(silence) } else { silence };
+            let silence = if news.priority() == Priority::Call { RINGING.min(silence) } else { silence };
             heard.map_or(0, |heard| heard.max(news.time) + silence).max(if news.grace > 0 {
                 news.time + news.grace
             } else {
@@ -183,7 +188,7 @@ impl AllDue {
 
 impl Due {
     fn join(&mut self, newer: News) {
-        let same = self.news.iter().position(|news| news.from.bare_str() == newer.from.bare_str());
+        let same = self.news.iter().position(|news| news.is_same_conversation(&newer));
         let joined = match same.or((self.news.len() >= CONVERSATIONS).then_some(0)) {
             Some(at) => self.news.remove(at).join(newer),
             None => newer,
@@ -201,8 +206,20 @@ impl Due {
 
 impl Unacknowledged {
     pub fn is_open(&self) -> bool {
-        self.delivery.saved.map_or(!self.delivery.is_acknowledged(), |id| self.session.has_unacknowledged(id))
+        match self.delivery.saved {
+            None => !self.delivery.is_acknowledged(),
+            // A private message may still be in the room's queue for the session.
+            Some(id) if self.delivery.is_shared() && !self.session.was_delivered(id) => {
+                !self.delivery.is_acknowledged()
+            }
+            Some(id) => self.session.has_unacknowledged(id),
+        }
     }
+}
+
+/// Adds up to a quarter, so that the devices of one outage are not all retried in the same moment.
+fn with_jitter(pause: Duration) -> Duration {
+    pause.mul_f64(1.0 + rand::random::<f64>() / 4.0)
 }
 
 fn find<'a>(

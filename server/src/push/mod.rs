@@ -1,37 +1,44 @@
-//! Push (XEP-0357; docs/design/clients.md): devices that are away are woken.
+//! Push notifications (XEP-0357; docs/design/clients.md) for devices that are offline or do not respond.
 //!
 //! ```text
-//! a delivered message, a room, or the store -> news.rs -> due.rs: waits, repeats -> send.rs -> gateway/, or another service
+//! a delivered message, rooms.rs, or the store -> news.rs -> due.rs: waits, retries -> filter.rs -> send.rs
+//!                                                                          -> gateway/, or another service
 //! ```
 //!
 //! There is no second queue. Wake-ups that go with a node are found again in the messages that wait (`recover.rs`).
 
 mod due;
+mod filter;
 pub mod gateway;
 mod news;
 mod recover;
+mod rooms;
 mod send;
 #[cfg(test)]
 mod tests;
+pub mod tigase;
 
 use std::sync::Arc;
 
 use arc_swap::ArcSwap;
-use cluster::Entry;
+use cluster::{Entry, SessionId};
+use parking_lot::Mutex;
 use tokio::sync::Semaphore;
-use xmpp_core::{BareJid, Stanza, ns};
+use xmpp_core::{BareJid, Jid, Stanza, Type, ns};
 
 use crate::accounts::AccountInfo;
 use crate::config::Config;
-use crate::devices::mark_in;
 use crate::router::Router;
 use crate::router::hooks::Delivered;
-use crate::storage::push::{PushDevice, PushRecord};
+use crate::session::Session;
+use crate::storage::push::{Extensions, PushDevice, PushRecord};
 use crate::storage::{AccountNumber, MessageId, Millis, StoreError};
+use crate::telemetry::bound::Bound;
 use due::{AllDue, Unacknowledged};
 use gateway::Gateway;
-use news::{News, Priority};
+use news::{News, Priority, Topic};
 pub use recover::Recovery;
+use rooms::RoomQueues;
 
 /// Messages whose accounts are being looked up.
 const LOOK_UPS: usize = 4_096;
@@ -41,6 +48,7 @@ pub struct Push {
     pub gateway: Gateway,
     pub due: AllDue,
     pub recovery: Recovery,
+    rooms: RoomQueues,
     look_ups: Arc<Semaphore>,
 }
 
@@ -51,6 +59,7 @@ impl Push {
             gateway,
             due: AllDue::default(),
             recovery: Recovery::default(),
+            rooms: RoomQueues::default(),
             look_ups: Arc::new(Semaphore::new(LOOK_UPS)),
         }
     }
@@ -63,16 +72,12 @@ impl Push {
         if let Some(((_, reader), peer)) = delivered.sender.session.zip(stanza.to.as_ref())
             && stanza.payload.has("displayed", ns::CHAT_MARKERS)
         {
-            self.due.mark_read(&reader.bare(), &peer.bare());
+            self.due.mark_read(&reader.bare(), &peer.bare(), false);
         }
         let Some((account, original)) = delivered.recipient.with_push.zip(delivered.original) else { return };
-        let config = self.config.load();
-        let Some(mut news) = News::of(stanza, delivered.saved, delivered.time, config.modules.push.content)
-        else {
-            return;
-        };
+        let Some(mut news) = News::of(stanza, delivered.saved, delivered.time) else { return };
         let local = |entry: &Entry| router.sessions.find(entry.session);
-        for device in &account.push {
+        for device in account.push.iter().filter(|device| is_for(device, stanza)) {
             let own = session_of(device, sessions);
             if !own
                 .or(sessions.first())
@@ -80,15 +85,18 @@ impl Push {
             {
                 continue;
             }
-            let mut others = sessions
-                .iter()
-                .filter(|entry| own.is_none_or(|own| own.session != entry.session))
-                .filter_map(local);
-            let waits = news.priority < Priority::Call
-                && others.any(|other| {
-                    other.is_connected() && other.is_available() && !other.control.is_inactive()
-                });
-            news.grace = if waits { Millis::from(config.modules.push.grace_seconds) * 1000 } else { 0 };
+            if stanza.type_ == Type::Groupchat {
+                // A room of another server. The session's directed presence names its nick there.
+                let directed = own.and_then(local).map(|session| session.directed()).unwrap_or_default();
+                let address =
+                    directed.iter().find(|to| to.is_full() && to.bare_str() == news.from.bare_str());
+                if address == Some(&news.from) {
+                    self.due.mark_read(&account.jid, &news.from.bare(), true);
+                    continue;
+                }
+                news.nick = address.and_then(Jid::resource).map(str::to_owned);
+            }
+            news.grace = self.grace(&news, sessions, own.map(|own| own.session), router);
             let given = own
                 .and_then(local)
                 .filter(|session| session.is_connected())
@@ -107,20 +115,72 @@ impl Push {
         accounts: Vec<BareJid>,
         router: &Arc<Router>,
     ) {
-        let news = News::of(message, saved, router.now(), self.config.load().modules.push.content)
-            .filter(|news| news.priority > Priority::Silent);
-        let Some((news, turn)) = news.zip(self.look_ups.clone().try_acquire_owned().ok()) else {
-            return;
+        let news = News::of(message, saved, router.now());
+        let Some(news) = news.filter(|news| news.priority() > Priority::Silent) else { return };
+        let Ok(turn) = self.look_ups.clone().try_acquire_owned() else {
+            router.metrics.refused(Bound::Due);
+            return self.recovery.after_overflow();
         };
-        let (push, router) = (self.clone(), router.clone());
+        let (push, message, router) = (self.clone(), message.clone(), router.clone());
         tokio::spawn(async move {
             for jid in accounts.iter().filter(|jid| router.is_served(jid.domain())) {
-                if let Ok(Some(account)) = router.accounts.find(jid).get().await {
-                    account.push.iter().for_each(|device| push.add(&account, device, &news, None, &router));
+                match router.accounts.find(jid).get().await {
+                    Ok(Some(account)) => {
+                        for device in account.push.iter().filter(|device| is_for(device, &message)) {
+                            push.add_unless_connected(&account, device, &news, &router);
+                        }
+                    }
+                    Ok(None) => {}
+                    Err(_) => push.recovery.after_overflow(),
                 }
             }
             drop(turn);
         });
+    }
+
+    /// Asks the app of a hibernating session to resume it, by a silent notification.
+    pub fn keep_alive(self: &Arc<Self>, session: &Session, router: &Arc<Router>) {
+        let domain = Jid::new(None, session.jid.domain(), None).ok();
+        let Some((account, domain)) = session.info.load_full().zip(domain) else { return };
+        let news = News::new(domain, Topic::KeepAlive, router.now());
+        for device in account.push.iter().filter(|device| device.has_session(&session.jid)) {
+            self.add(&account, device, &news, None, router);
+        }
+    }
+
+    /// False: the device is connected to this node. A connection to another node is noticed before sending.
+    fn add_unless_connected(
+        self: &Arc<Self>,
+        account: &AccountInfo,
+        device: &PushDevice,
+        news: &News,
+        router: &Arc<Router>,
+    ) -> bool {
+        let sessions = router.cluster.find(&account.jid);
+        let grace = match session_of(device, &sessions).map(|entry| entry.session) {
+            // It may be connected now, and have left with the message when the grace period ends.
+            Some(own) if own.node != router.node() => 0,
+            Some(own) if router.sessions.find(own).is_some_and(|own| own.is_connected()) => return false,
+            own => self.grace(news, &sessions, own, router),
+        };
+        self.add(account, device, &News { grace, ..news.clone() }, None, router);
+        true
+    }
+
+    /// The time that another active client of the account gets to show the message first.
+    fn grace(&self, news: &News, sessions: &[Entry], own: Option<SessionId>, router: &Router) -> Millis {
+        let mut others = sessions
+            .iter()
+            .filter(|entry| Some(entry.session) != own)
+            .filter_map(|entry| router.sessions.find(entry.session));
+        let waits = news.priority() < Priority::Call
+            && others
+                .any(|other| other.is_connected() && other.is_available() && !other.control.is_inactive());
+        if waits { Millis::from(self.config.load().modules.push.grace_seconds) * 1000 } else { 0 }
+    }
+
+    fn is_full(&self, router: &Router) -> bool {
+        router.metrics.push.due.value() >= self.config.load().modules.push.due.into()
     }
 
     fn add(
@@ -131,7 +191,9 @@ impl Push {
         given: Option<Unacknowledged>,
         router: &Arc<Router>,
     ) {
-        if news.from.bare() != account.jid && !account.blocks(&news.from) && !account.banned {
+        // A local room has notified the member that it forwards a mention to.
+        let is_repeated = news.topic == Topic::ForwardedMention && router.has_rooms_at(news.from.domain());
+        if news.from.bare() != account.jid && !account.blocks(&news.from) && !account.banned && !is_repeated {
             due::add(self, &account.jid, device.registration, news.clone(), given, router);
         }
     }
@@ -145,16 +207,30 @@ pub async fn change(
     change: &(dyn Fn(&mut PushRecord) + Sync),
 ) -> Result<(), StoreError> {
     let begun = router.accounts.begin(std::slice::from_ref(jid)).await;
+    let removed = Mutex::new(Vec::new());
+    let change = |record: &mut PushRecord| {
+        let mut ids: Vec<u64> = record.registrations.iter().map(|known| known.device.registration).collect();
+        change(record);
+        ids.retain(|id| record.registrations.iter().all(|known| known.device.registration != *id));
+        *removed.lock() = ids;
+    };
     let written =
-        PushRecord::update(&*router.store, owner, change).await.map(|()| crate::storage::Written::Done);
+        PushRecord::update(&*router.store, owner, &change).await.map(|()| crate::storage::Written::Done);
     begun.end(&written, &[]).await;
     router.refresh_account(jid).await;
-    written.map(drop)
+    written?;
+    for id in removed.into_inner() {
+        // The change stands in any case: extensions without a registration are never read.
+        let _ = Extensions::default().write(&*router.store, owner, id).await;
+    }
+    Ok(())
 }
 
 fn session_of<'a>(device: &PushDevice, sessions: &'a [Entry]) -> Option<&'a Entry> {
-    let mark = mark_in(&device.resource);
-    let is_own =
-        |resource: &str| resource == device.resource || (mark.is_some() && mark_in(resource) == mark);
-    sessions.iter().find(|entry| entry.jid.resource().is_some_and(is_own))
+    sessions.iter().find(|entry| device.has_session(&entry.jid))
+}
+
+/// A room sends each session its own copy of a message, which concerns only that session's device.
+fn is_for(device: &PushDevice, message: &Stanza) -> bool {
+    message.type_ != Type::Groupchat || message.to.as_ref().is_some_and(|to| device.has_session(to))
 }

@@ -1,13 +1,22 @@
-//! The messages that are worth a wake-up, and the little that it says of them.
+//! Decides which stanzas deserve a push notification, and extracts what the notification and its filters need.
 
-use xmpp_core::{ChildRef, Jid, Stanza, Type, ns};
+use std::sync::Arc;
 
-use crate::config::PushContent;
-use crate::router::storable::forbids_storing;
+use xmpp_core::{BareJid, ChildRef, Element, Jid, Kind, Stanza, Type, ns};
+
+use crate::router::storable::{JINGLE_MESSAGE, JINGLE_MESSAGE_1, forbids_storing};
 use crate::storage::{MessageId, Millis};
+use crate::xmpp_uri;
 
-/// With a sender and as JSON they stay within one record of WebPush (RFC 8291 section 4).
-const BODY_CHARACTERS: usize = 300;
+/// The start of a body that is kept, and searched for a nick.
+const BODY_CHARACTERS: usize = 1_000;
+/// Messages of one conversation that are kept for the mention filter.
+pub const EXCERPTS: usize = 64;
+/// Mentions that are read of one message.
+const MENTIONS: usize = 16;
+/// A call with a longer id is announced, but does not ring.
+const CALL_ID_BYTES: usize = 256;
+const FORWARDED_MENTIONS: &str = "urn:xmpp:mmn:0";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Priority {
@@ -17,60 +26,230 @@ pub enum Priority {
     Call,
 }
 
+/// The reason for a notification. If a stanza has several, the last in this list applies.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Topic {
+    /// The device's session is about to end unless it is resumed.
+    KeepAlive,
+    /// A read marker, a reaction or a retraction.
+    Update,
+    Chat,
+    Groupchat,
+    /// A room message in which the room has found a mention of this recipient.
+    Mention,
+    /// A room forwards a message that mentions an absent member (XEP-0452).
+    ForwardedMention,
+    Subscription,
+    Invitation,
+    MissedCall,
+    Call,
+}
+
 /// The newest message of a conversation, which stands for those before it.
 #[derive(Clone)]
 pub struct News {
     pub from: Jid,
-    pub body: Option<String>,
-    pub priority: Priority,
+    pub topic: Topic,
+    /// `None` for an encrypted message, whose body is only a fallback.
+    pub body: Option<Arc<str>>,
+    /// The sender of a mediated invitation.
+    pub inviter: Option<BareJid>,
+    pub call: Option<Arc<Call>>,
+    /// The room messages that it stands for, oldest first.
+    pub excerpts: Vec<Arc<Excerpt>>,
+    /// The recipient's nick and occupant id in the room, where known.
+    pub nick: Option<String>,
+    pub occupant_id: Option<String>,
+    /// It stands for several conversations, so that no conversation's filter may drop it.
+    pub is_mixed: bool,
     pub messages: u64,
     pub id: MessageId,
-    /// Of the first of them.
+    /// The time of the first message.
     pub time: Millis,
-    /// Another client of the account has so long to show it.
+    /// Another client of the account has this long to show it.
     pub grace: Millis,
 }
 
-impl News {
-    pub fn of(message: &Stanza, id: Option<MessageId>, time: Millis, content: PushContent) -> Option<News> {
-        if matches!(message.type_, Type::Error | Type::Headline) || forbids_storing(message) {
+/// A call that is proposed or retracted (XEP-0353).
+pub struct Call {
+    pub id: String,
+    pub media: Vec<&'static str>,
+    pub time: Millis,
+}
+
+/// The parts of a room message that can mention somebody.
+pub struct Excerpt {
+    pub from: Jid,
+    pub body: Option<Arc<str>>,
+    /// JIDs and occupant ids.
+    pub mentioned: Vec<String>,
+    /// It mentions the whole room, or is encrypted, so that only the app can tell.
+    pub may_mention_all: bool,
+}
+
+impl Topic {
+    pub fn of(stanza: &Stanza) -> Option<Topic> {
+        if stanza.kind == Kind::Presence {
+            return (stanza.type_ == Type::Subscribe).then_some(Topic::Subscription);
+        }
+        if matches!(stanza.type_, Type::Error | Type::Headline) || forbids_storing(stanza) {
             return None;
         }
-        let priority = message.payload.children().filter_map(|child| priority(&child)).max()?;
-        let shows_body =
-            content == PushContent::Body && !message.payload.children().any(|child| is_encryption(&child));
-        let body = shows_body
-            .then(|| message.payload.text_of("body", ns::CLIENT))
-            .flatten()
-            .map(|body| body.chars().take(BODY_CHARACTERS).collect());
-        let messages = u64::from(priority > Priority::Silent);
-        Some(News {
-            from: message.from.clone()?,
-            body,
-            priority,
-            messages,
-            id: id.unwrap_or_default(),
-            time,
-            grace: 0,
-        })
+        let topic = stanza.payload.children().filter_map(|child| Topic::of_child(&child)).max()?;
+        match stanza.type_ {
+            // Markers and reactions of a whole room are not worth waking an app, and a room rings nobody.
+            Type::Groupchat => (topic > Topic::Update).then_some(Topic::Groupchat),
+            _ => Some(topic),
+        }
     }
 
-    pub fn join(self, newer: News) -> News {
+    fn of_child(child: &ChildRef) -> Option<Topic> {
+        match (child.ns, child.name) {
+            (ns::CLIENT, "body") | ("urn:xmpp:call-invites:0", "invite") => Some(Topic::Chat),
+            (JINGLE_MESSAGE | JINGLE_MESSAGE_1, "propose") => Some(Topic::Call),
+            (JINGLE_MESSAGE | JINGLE_MESSAGE_1, "retract") => Some(Topic::MissedCall),
+            (ns::CONFERENCE, _) => Some(Topic::Invitation),
+            (ns::MUC_USER, "x") => child.element().find("invite", ns::MUC_USER).map(|_| Topic::Invitation),
+            (FORWARDED_MENTIONS, "mentions") => Some(Topic::ForwardedMention),
+            (ns::CHAT_MARKERS, "displayed") | (ns::REACTIONS | ns::RETRACTION, _) => Some(Topic::Update),
+            _ => is_encryption(child).then_some(Topic::Chat),
+        }
+    }
+
+    pub fn priority(self) -> Priority {
+        match self {
+            Topic::KeepAlive | Topic::Update => Priority::Silent,
+            Topic::Call => Priority::Call,
+            _ => Priority::High,
+        }
+    }
+}
+
+impl News {
+    pub fn new(from: Jid, topic: Topic, time: Millis) -> News {
+        News {
+            from,
+            topic,
+            body: None,
+            inviter: None,
+            call: None,
+            excerpts: Vec::new(),
+            nick: None,
+            occupant_id: None,
+            is_mixed: false,
+            messages: u64::from(topic.priority() > Priority::Silent),
+            id: MessageId::default(),
+            time,
+            grace: 0,
+        }
+    }
+
+    pub fn of(stanza: &Stanza, id: Option<MessageId>, time: Millis) -> Option<News> {
+        let topic = Topic::of(stanza)?;
+        let mut news = News { id: id.unwrap_or_default(), ..News::new(stanza.from.clone()?, topic, time) };
+        let is_encrypted = stanza.payload.children().any(|child| is_encryption(&child));
+        if !is_encrypted && let Some(body) = stanza.payload.text_of("body", ns::CLIENT) {
+            news.body = Some(truncated(&body, BODY_CHARACTERS).into());
+        }
+        match topic {
+            Topic::Groupchat => news.excerpts.push(Arc::new(Excerpt::of(stanza, &news, is_encrypted))),
+            Topic::Invitation => news.inviter = inviter(stanza),
+            Topic::Call | Topic::MissedCall => news.call = Call::of(stanza, time).map(Arc::new),
+            _ => {}
+        }
+        Some(news)
+    }
+
+    pub fn priority(&self) -> Priority {
+        self.topic.priority()
+    }
+
+    /// A private message comes from a room's JID too, but is another conversation.
+    pub fn is_groupchat(&self) -> bool {
+        matches!(self.topic, Topic::Groupchat | Topic::Mention | Topic::ForwardedMention)
+    }
+
+    pub fn is_same_conversation(&self, other: &News) -> bool {
+        self.from.bare_str() == other.from.bare_str() && self.is_groupchat() == other.is_groupchat()
+    }
+
+    pub fn join(mut self, mut newer: News) -> News {
         let messages = self.messages + newer.messages;
         let id = self.id.max(newer.id);
         let time = self.time.min(newer.time);
         let grace = self.grace.min(newer.grace);
-        News { messages, id, time, grace, ..if newer.priority >= self.priority { newer } else { self } }
+        let is_same = self.is_same_conversation(&newer);
+        let is_mixed = self.is_mixed || newer.is_mixed || !is_same;
+        let mut excerpts = std::mem::take(&mut self.excerpts);
+        excerpts.append(&mut newer.excerpts);
+        while excerpts.len() > EXCERPTS {
+            excerpts.remove(least_important(excerpts.iter().map(|excerpt| !excerpt.mentioned.is_empty())));
+        }
+        // A call that was hung up must not ring any more.
+        let ends_call = is_same
+            && newer.topic == Topic::MissedCall
+            && self.call.as_ref().map(|call| &call.id) == newer.call.as_ref().map(|call| &call.id);
+        // A later message must not hide a mention from the filter.
+        let hides_mention = is_same && newer.topic == Topic::Groupchat && self.topic > Topic::Groupchat;
+        let is_newer_shown = ends_call || (newer.priority() >= self.priority() && !hides_mention);
+        let shown = if is_newer_shown { newer } else { self };
+        News { messages, id, time, grace, is_mixed, excerpts, ..shown }
     }
 }
 
-fn priority(child: &ChildRef) -> Option<Priority> {
-    match (child.ns, child.name) {
-        ("urn:xmpp:jingle-message:0", "propose") => Some(Priority::Call),
-        (ns::CLIENT, "body") | (ns::CONFERENCE, _) => Some(Priority::High),
-        (ns::CHAT_MARKERS, "displayed") | (ns::REACTIONS | ns::RETRACTION, _) => Some(Priority::Silent),
-        _ => is_encryption(child).then_some(Priority::High),
+impl Call {
+    fn of(stanza: &Stanza, time: Millis) -> Option<Call> {
+        let action = stanza.payload.children().find(|child| {
+            matches!((child.ns, child.name), (JINGLE_MESSAGE | JINGLE_MESSAGE_1, "propose" | "retract"))
+        })?;
+        let action = action.element();
+        let is_offered =
+            |media: &&str| action.elements().any(|child| child.attribute("media") == Some(*media));
+        Some(Call {
+            id: action.attribute("id").filter(|id| id.len() <= CALL_ID_BYTES)?.to_owned(),
+            media: ["audio", "video"].into_iter().filter(is_offered).collect(),
+            time,
+        })
     }
+}
+
+impl Excerpt {
+    /// Reads references (XEP-0372), explicit mentions (XEP-0513) and replies (XEP-0461).
+    fn of(stanza: &Stanza, news: &News, is_encrypted: bool) -> Excerpt {
+        let is_mention = |child: &ChildRef| {
+            child.is("reference", "urn:xmpp:reference:0")
+                || child.is("mention", "urn:xmpp:mentions:0")
+                || child.is("reply", ns::REPLY)
+        };
+        let (mut mentioned, mut may_mention_all) = (Vec::new(), is_encrypted);
+        for child in stanza.payload.children().filter(is_mention).take(MENTIONS) {
+            let mention = child.element();
+            let uri = mention.attribute("uri").filter(|_| mention.attribute("type") == Some("mention"));
+            let jid =
+                mention.attribute("jid").or(mention.attribute("to")).and_then(|jid| Jid::parse(jid).ok());
+            let jids = uri.into_iter().flat_map(xmpp_uri::readings).chain(jid);
+            mentioned.extend(jids.map(|jid| jid.as_str().to_owned()));
+            mentioned.extend(mention.attribute("occupantid").map(|id| truncated(id, 128).to_owned()));
+            may_mention_all |= mention.attribute("mentions") == Some("urn:xmpp:mentions:0#channel");
+        }
+        Excerpt { from: news.from.clone(), body: news.body.clone(), mentioned, may_mention_all }
+    }
+}
+
+/// The index of the message to forget when too many are kept: the oldest without an explicit mention, else the oldest.
+/// The newest always stays.
+pub fn least_important(has_mention: impl ExactSizeIterator<Item = bool>) -> usize {
+    let older = has_mention.len().saturating_sub(1);
+    has_mention.take(older).position(|has_mention| !has_mention).unwrap_or(0)
+}
+
+pub fn truncated(text: &str, characters: usize) -> &str {
+    text.char_indices().nth(characters).and_then(|(end, _)| text.get(..end)).unwrap_or(text)
+}
+
+fn inviter(stanza: &Stanza) -> Option<BareJid> {
+    let x: Element = stanza.payload.get("x", ns::MUC_USER)?;
+    Some(Jid::parse(x.find("invite", ns::MUC_USER)?.attribute("from")?).ok()?.bare())
 }
 
 fn is_encryption(child: &ChildRef) -> bool {

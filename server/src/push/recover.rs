@@ -87,7 +87,6 @@ impl Push {
         router: &Arc<Router>,
     ) -> Result<(), StoreError> {
         let Some(account) = router.accounts.find(jid).get().await? else { return Ok(()) };
-        let content = self.config.load().modules.push.content;
         for registration in PushRecord::read(&*router.store, account.number).await?.registrations {
             let mut after = registration.woken;
             while !self.due.has(jid, registration.device.registration) {
@@ -97,9 +96,9 @@ impl Push {
                 let recent =
                     page.iter().filter(|saved| saved.time <= until && saved.time + RECENT > router.now());
                 let all = recent.filter_map(|saved| {
-                    News::of(&Stanza::read(&saved.stanza).ok()?, Some(saved.id), saved.time, content)
+                    News::of(&Stanza::read(&saved.stanza).ok()?, Some(saved.id), saved.time)
                 });
-                all.filter(|news| news.priority > Priority::Silent)
+                all.filter(|news| news.priority() > Priority::Silent)
                     .for_each(|news| self.add(&account, &registration.device, &news, None, router));
             }
         }

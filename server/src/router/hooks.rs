@@ -292,9 +292,55 @@ impl Given {
 pub trait OnDelivered: Send + Sync {
     fn on_delivered(&self, delivered: &Delivered<'_>, router: &Arc<Router>);
 
-    /// A message concerns these accounts, and no node calls `on_delivered` for them: it is a room's, or it was passed
-    /// to this node for a session that has ended since.
+    /// A stanza concerns these accounts, and no node calls `on_delivered` for them: it is a private message in a room
+    /// or a subscription request, or it was passed to this node for a session that has ended since.
     fn on_unattended(&self, _: &Stanza, _saved: Option<MessageId>, _accounts: &[BareJid], _: &Arc<Router>) {}
+
+    /// A room has accepted a message that may concern members who are not in it. Called on the room's task.
+    fn on_room_message(&self, _: &RoomMessage<'_>, _: &Arc<Router>) {}
+
+    /// A room is about to give messages to a session of this node whose device has a push registration. The hook may
+    /// return the index of one, and a copy that the session gets in its place, to see whether that is acknowledged.
+    fn on_room_delivery(
+        &self,
+        _: &RoomReader<'_>,
+        _: &[Arc<Delivery>],
+        _: &Arc<Router>,
+    ) -> Option<(usize, Arc<Delivery>)> {
+        None
+    }
+}
+
+/// A message to all occupants of a room.
+pub struct RoomMessage<'a> {
+    pub room: &'a BareJid,
+    pub stanza: &'a Stanza,
+    /// The real JID of its sender.
+    pub sender: &'a Jid,
+    /// The members and occupants that it mentions explicitly.
+    pub mentioned: &'a [BareJid],
+    /// Changes with the room's affiliations and configuration.
+    pub version: u64,
+    /// Copies the room's lists. That takes time in a large room, so the result should be reused.
+    pub members: &'a dyn Fn() -> RoomMembers,
+}
+
+pub struct RoomMembers {
+    /// The members who want to be notified of every message, each with its reserved nick.
+    pub notified: Vec<(BareJid, Option<String>)>,
+    /// The sessions that are in the room.
+    pub joined: Vec<Jid>,
+}
+
+/// A session in a room.
+pub struct RoomReader<'a> {
+    pub room: &'a BareJid,
+    pub session: &'a Arc<Session>,
+    pub account: &'a AccountInfo,
+    /// `room@service/nick`.
+    pub address: &'a Jid,
+    /// XEP-0421.
+    pub occupant_id: &'a str,
 }
 
 /// Called for a message that no session took, behind its save.
@@ -377,6 +423,14 @@ pub trait OnSession: Send + Sync {
 
     /// It has lost its connection, and may be resumed.
     fn on_hibernate(&self, _session: &Session) {}
+
+    /// The seconds for which the module wants it to hibernate, if that is longer than `c2s.resume_seconds`.
+    fn hibernation_seconds(&self, _session: &Session) -> Option<u32> {
+        None
+    }
+
+    /// It hibernates, and will end unless it is resumed soon: its time is running out, or its queue is filling up.
+    fn on_hibernation_ending(&self, _session: &Session, _router: &Arc<Router>) {}
 
     /// It has a new connection.
     fn on_resume(&self, _session: &Arc<Session>, _router: &Arc<Router>) {}

@@ -1,13 +1,16 @@
-//! An account's registrations for push, which are one item.
+//! An account's push registrations, which are one item, and their extensions, which are one item each.
 
 use serde::{Deserialize, Serialize};
-use xmpp_core::{Element, Jid};
+use xmpp_core::{BareJid, Element, Jid};
 
 use super::records::Collection;
-use super::{AccountNumber, MessageId, Store, StoreError};
+use super::{AccountNumber, MessageId, Millis, Store, StoreError};
+use crate::devices::mark_in;
 
 pub const COLLECTION: &str = "push";
 const KEY: &str = "registrations";
+/// Separate from the registrations, which a node of an earlier release rewrites without the fields that it does not know.
+const EXTENSIONS: &str = "push-extensions";
 
 /// Each list has its oldest first.
 #[derive(Default, Serialize, Deserialize)]
@@ -25,6 +28,47 @@ pub struct Registration {
     pub options: Option<Element>,
     /// The newest message that it was woken for.
     pub woken: MessageId,
+    /// The push service has rejected every notification since then.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rejected_since: Option<Millis>,
+}
+
+/// The `tigase:push:*` extensions that a registration has enabled.
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+pub struct Extensions {
+    pub encryption: Option<Encryption>,
+    pub has_calls: bool,
+    pub has_priority: bool,
+    pub ignores_unknown: bool,
+    pub muted: Vec<BareJid>,
+    /// If there is a list, rooms that are not in it are muted.
+    pub rooms: Option<Vec<RoomRule>>,
+}
+
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Encryption {
+    /// For AES-128-GCM, in base64.
+    pub key: String,
+    /// The limit of the encrypted payload in base64.
+    pub max_bytes: Option<usize>,
+}
+
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub struct RoomRule {
+    pub room: BareJid,
+    pub notify: Notify,
+    pub nick: Option<String>,
+}
+
+/// The messages of a room that cause a notification, fewest first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Notify {
+    Never,
+    OnMention,
+    Always,
 }
 
 /// The part of a registration that a message's way needs. It has no secret, since it is cached.
@@ -57,6 +101,42 @@ pub enum Endpoint {
     Fcm {
         token: String,
     },
+}
+
+impl PushDevice {
+    /// True if this full JID of the account belongs to the device.
+    pub fn has_session(&self, session: &Jid) -> bool {
+        session.resource().is_some_and(|resource| {
+            resource == self.resource
+                || mark_in(&self.resource).is_some_and(|mark| mark_in(resource) == Some(mark))
+        })
+    }
+}
+
+impl Extensions {
+    pub async fn read(
+        store: &dyn Store,
+        owner: AccountNumber,
+        registration: u64,
+    ) -> Result<Extensions, StoreError> {
+        Ok(Collection { store, owner, name: EXTENSIONS }
+            .read(&registration.to_string())
+            .await?
+            .unwrap_or_default())
+    }
+
+    /// Writing the default removes the item.
+    pub async fn write(
+        &self,
+        store: &dyn Store,
+        owner: AccountNumber,
+        registration: u64,
+    ) -> Result<(), StoreError> {
+        let change = |stored: &mut Option<Extensions>| {
+            *stored = (*self != Extensions::default()).then(|| self.clone())
+        };
+        Collection { store, owner, name: EXTENSIONS }.update(&registration.to_string(), change).await
+    }
 }
 
 impl PushRecord {

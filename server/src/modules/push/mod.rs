@@ -10,15 +10,19 @@ use xmpp_core::{BareJid, Jid, Stanza, StanzaError, ns};
 
 use crate::config::{Config, PUSH_LABEL};
 use crate::module_registry::{Module, RegistryBuilder, Scope};
-use crate::push::{Push, change};
-use crate::router::hooks::{Answer, AnswerIq, Delivered, Iq, IqResult, OnDelivered, OnSession};
+use crate::push::{Push, change, tigase};
+use crate::router::hooks::{
+    Answer, AnswerIq, Delivered, Iq, IqResult, OnDelivered, OnSession, RoomMessage, RoomReader,
+};
 use crate::router::{Router, stanza_error};
-use crate::session::Session;
+use crate::session::{Delivery, Session};
 use crate::storage::MessageId;
-use crate::storage::push::{PushDevice, PushRecord, Registration};
+use crate::storage::push::{Extensions, PushDevice, PushRecord, Registration};
 
 /// Of a request that is kept.
 const REQUEST_BYTES: usize = 6_144;
+/// The same with filters, which list all of a user's rooms.
+const FILTERED_REQUEST_BYTES: usize = 65_536;
 
 #[derive(Clone)]
 pub struct PushModule {
@@ -33,6 +37,9 @@ impl Module for PushModule {
 
     fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
         host.feature(ns::PUSH, Scope::Account);
+        for feature in tigase::FEATURES {
+            host.feature(feature, Scope::Account);
+        }
         host.service(PUSH_LABEL, gateway::service(PushModule::clone(&self)));
         host.on_delivered(self.clone());
         host.on_session(self.clone());
@@ -54,11 +61,34 @@ impl OnDelivered for PushModule {
     ) {
         self.push.handle_unattended(message, saved, accounts.to_vec(), router);
     }
+
+    fn on_room_message(&self, message: &RoomMessage<'_>, router: &Arc<Router>) {
+        self.push.handle_room_message(message, router);
+    }
+
+    fn on_room_delivery(
+        &self,
+        reader: &RoomReader<'_>,
+        deliveries: &[Arc<Delivery>],
+        router: &Arc<Router>,
+    ) -> Option<(usize, Arc<Delivery>)> {
+        self.push.handle_room_delivery(reader, deliveries, router)
+    }
 }
 
 impl OnSession for PushModule {
     fn on_hibernate(&self, session: &Session) {
         self.push.due.hurry(&session.jid.bare());
+    }
+
+    fn hibernation_seconds(&self, session: &Session) -> Option<u32> {
+        let account = session.info.load();
+        let has_push = account.as_ref()?.push.iter().any(|device| device.has_session(&session.jid));
+        has_push.then(|| self.live.load().modules.push.hibernation_seconds)
+    }
+
+    fn on_hibernation_ending(&self, session: &Session, router: &Arc<Router>) {
+        self.push.keep_alive(session, router);
     }
 
     fn on_ended<'a>(&'a self, session: &'a Arc<Session>, _: &'a Arc<Router>) -> Answer<'a, ()> {
@@ -105,7 +135,8 @@ impl AnswerIq for PushModule {
 impl PushModule {
     /// Section 5. Clients do so at each login, which mostly changes nothing.
     async fn enable(&self, iq: &Iq<'_>, service: Jid, router: &Router) -> IqResult {
-        check_size(iq)?;
+        check_bytes(iq.stanza.payload.len_bytes(), FILTERED_REQUEST_BYTES)?;
+        let extensions = tigase::read_extensions(&iq.query)?;
         // The publish comes in the domain's name, which is not for every account to use here.
         if service.is_bare() && router.is_served(service.domain()) {
             return Err(StanzaError::not_acceptable().with_text(format!("{service} is no push service")));
@@ -117,13 +148,29 @@ impl PushModule {
         };
         let node = iq.query.attribute("node").map(str::to_owned);
         let options = iq.query.find("x", ns::DATA_FORMS).cloned();
-        let new = Registration { device, service, node, options, woken: Default::default() };
+        let kept =
+            node.as_ref().map_or(0, String::len) + options.as_ref().map_or(0, |form| form.to_xml().len());
+        check_bytes(kept, REQUEST_BYTES)?;
+        let new =
+            Registration { device, service, node, options, woken: Default::default(), rejected_since: None };
         let is_same = |known: &Registration| known.service == new.service && known.node == new.node;
         let stored =
             PushRecord::read(&*router.store, account.number).await.map_err(|error| stanza_error(&error))?;
-        if stored.registrations.iter().any(|known| {
-            is_same(known) && known.options == new.options && known.device.resource == new.device.resource
-        }) {
+        let unchanged = stored.registrations.iter().find(|known| {
+            is_same(known)
+                && known.options == new.options
+                && known.device.resource == new.device.resource
+                && known.rejected_since.is_none()
+        });
+        // First, so that a new registration is never without its filters.
+        let id = unchanged.unwrap_or(&new).device.registration;
+        if unchanged.is_some() || extensions != Extensions::default() {
+            extensions
+                .write(&*router.store, account.number, id)
+                .await
+                .map_err(|error| stanza_error(&error))?;
+        }
+        if unchanged.is_some() {
             return Ok(None);
         }
         let enable = |record: &mut PushRecord| self.replace(&mut record.registrations, is_same, new.clone());
@@ -142,9 +189,14 @@ impl PushModule {
 }
 
 fn check_size(iq: &Iq<'_>) -> Result<(), StanzaError> {
-    match iq.stanza.payload.len_bytes() <= REQUEST_BYTES {
+    check_bytes(iq.stanza.payload.len_bytes(), REQUEST_BYTES)
+}
+
+fn check_bytes(bytes: usize, limit: usize) -> Result<(), StanzaError> {
+    match bytes <= limit {
         true => Ok(()),
-        false => Err(StanzaError::not_acceptable()
-            .with_text(format!("a registration has at most {REQUEST_BYTES} bytes"))),
+        false => {
+            Err(StanzaError::not_acceptable().with_text(format!("a registration has at most {limit} bytes")))
+        }
     }
 }

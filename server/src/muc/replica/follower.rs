@@ -12,12 +12,13 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 use tokio::time::Instant;
-use xmpp_core::Type;
+use xmpp_core::{Kind, Type};
 
 use super::view::View;
 use crate::muc::occupant::{Note, Occupant, Reader, Seat, delivery};
 use crate::muc::wire::{Position, shared};
 use crate::router::Router;
+use crate::router::hooks::RoomReader;
 use crate::session::{Delivery, Session};
 
 const QUEUE_BYTES: usize = 64 << 10;
@@ -108,16 +109,53 @@ impl Follower {
     }
 
     /// Gives it stanzas that it could catch up on. `view` is the room before them. True: it has a backlog.
-    pub fn give(&mut self, deliveries: &[Arc<Delivery>], view: &View, router: &Router) -> bool {
+    pub fn give(&mut self, deliveries: &[Arc<Delivery>], view: &View, router: &Arc<Router>) -> bool {
+        // MUC Light has no occupants: the room notifies all devices that are not connected.
+        let is_watched = deliveries.first().is_some_and(|first| first.stanza.type_ == Type::Groupchat)
+            && !(view.is_light && self.is_hibernating());
+        let watched = if is_watched { self.watch(deliveries, router) } else { None };
+        let deliveries = watched.as_deref().unwrap_or(deliveries);
         match &self.backlog {
             Some(backlog) if backlog.gap.is_some() || backlog.standing == Standing::Out => {}
             Some(backlog) if backlog.growth > QUEUE_BYTES => self.open_gap(view.position(), false),
-            _ => self.give_direct(deliveries, router),
+            _ => self.enqueue(deliveries, router),
         }
         self.backlog.is_some()
     }
 
-    pub fn give_direct(&mut self, deliveries: &[Arc<Delivery>], router: &Router) {
+    pub fn give_direct(&mut self, deliveries: &[Arc<Delivery>], router: &Arc<Router>) {
+        let is_private = deliveries
+            .first()
+            .is_some_and(|first| first.stanza.kind == Kind::Message && first.stanza.type_ != Type::Groupchat);
+        let watched = if is_private { self.watch(deliveries, router) } else { None };
+        self.enqueue(watched.as_deref().unwrap_or(deliveries), router);
+    }
+
+    /// Shows messages to the *delivered* hooks if the device has a push registration. Returns the messages to give
+    /// instead, if a hook has replaced one.
+    fn watch(&self, deliveries: &[Arc<Delivery>], router: &Arc<Router>) -> Option<Vec<Arc<Delivery>>> {
+        let session = self.session.as_ref()?;
+        let info = session.info.load();
+        let account = info.as_deref()?;
+        // The next node answers for a session that has moved there.
+        if !account.push.iter().any(|device| device.has_session(&session.jid))
+            || matches!(self.standing(), Standing::Out | Standing::Carried)
+        {
+            return None;
+        }
+        let (address, room) = (&self.own.address, self.own.address.bare());
+        let reader = RoomReader { room: &room, session, account, address, occupant_id: &self.own.id };
+        let (at, own) = router
+            .modules()
+            .delivered
+            .iter()
+            .find_map(|(_, hook)| hook.on_room_delivery(&reader, deliveries, router))?;
+        let mut watched = deliveries.to_vec();
+        *watched.get_mut(at)? = own;
+        Some(watched)
+    }
+
+    fn enqueue(&mut self, deliveries: &[Arc<Delivery>], router: &Router) {
         let rest =
             if self.backlog.is_none() { &deliveries[self.offer(deliveries, router)..] } else { deliveries };
         if !rest.is_empty() {

@@ -1,5 +1,5 @@
-//! Members who are mentioned while they are not in the room are sent the message (XEP-0452), and their devices
-//! are woken.
+//! Notifies members who are not in the room: by push notification, and by forwarding a message that mentions them
+//! (XEP-0452).
 
 use std::collections::BTreeSet;
 
@@ -8,8 +8,11 @@ use xmpp_core::{BareJid, ChildRef, Element, Jid, Type};
 use super::Room;
 use crate::muc::affiliation::Affiliation;
 use crate::muc::log::Message;
+use crate::muc::record::Member;
 use crate::muc::{is_light, nick};
 use crate::router::forwarded;
+use crate::router::hooks::{RoomMembers, RoomMessage};
+use crate::xmpp_uri;
 
 pub const MENTIONS: &str = "urn:xmpp:mmn:0";
 /// Of one message.
@@ -23,24 +26,42 @@ impl Room {
         let mentions = message.stanza.payload.children().filter(is_mention).take(MENTIONED);
         let mentioned: BTreeSet<BareJid> =
             mentions.filter_map(|mention| self.mentioned(&mention.element())).collect();
-        let belongs = |account: &&BareJid| {
-            self.affiliation_of(account) >= Affiliation::Member || self.has_seat(account)
+        let wants_mentions = |account: &&BareJid| {
+            (self.affiliation_of(account) >= Affiliation::Member || self.has_seat(account))
+                && self.members.get(*account).is_none_or(|member| member.offline != Some(false))
         };
-        let mut concerned: Vec<BareJid> = if is_light(&self.jid) {
-            self.members.keys().cloned().collect()
-        } else {
-            mentioned.iter().filter(belongs).cloned().collect()
-        };
-        concerned.retain(|account| account.as_str() != message.sender.bare_str());
-        if !concerned.is_empty() {
-            self.router
-                .modules()
-                .delivered
-                .iter()
-                .for_each(|(_, hook)| hook.on_unattended(&message.stanza, None, &concerned, &self.router));
+        let concerned: Vec<BareJid> = mentioned.iter().filter(wants_mentions).cloned().collect();
+        if !concerned.is_empty() || self.members.values().any(|member| self.is_notified(member)) {
+            let members = || self.members_to_notify();
+            let message = RoomMessage {
+                room: &self.jid,
+                stanza: &message.stanza,
+                sender: &message.sender,
+                mentioned: &concerned,
+                version: self.record.version + self.record.configured,
+                members: &members,
+            };
+            for (_, hook) in &self.router.modules().delivered {
+                hook.on_room_message(&message, &self.router);
+            }
         }
         if self.record.config.forwards_mentions {
             self.forward_mentions(message, mentioned);
+        }
+    }
+
+    /// True if the member gets a push notification for every message while not in the room.
+    fn is_notified(&self, member: &Member) -> bool {
+        member.affiliation >= Affiliation::Member
+            && member.offline.unwrap_or_else(|| self.record.config.members_only || is_light(&self.jid))
+    }
+
+    fn members_to_notify(&self) -> RoomMembers {
+        let notified =
+            self.members.iter().filter(|(jid, member)| !jid.is_domain() && self.is_notified(member));
+        RoomMembers {
+            notified: notified.map(|(jid, member)| (jid.clone(), member.nick.clone())).collect(),
+            joined: self.seats.keys().cloned().collect(),
         }
     }
 
@@ -72,10 +93,13 @@ impl Room {
     /// By a reference (XEP-0372) to an account or a nick, or as XEP-0513 names an account.
     fn mentioned(&self, mention: &Element) -> Option<BareJid> {
         let uri = mention.attribute("uri").filter(|_| mention.attribute("type") == Some("mention"));
-        let jid =
-            Jid::parse(uri.and_then(|uri| uri.strip_prefix("xmpp:")).or(mention.attribute("jid"))?).ok()?;
+        let named = mention.attribute("jid").and_then(|jid| Jid::parse(jid).ok());
+        uri.into_iter().flat_map(xmpp_uri::readings).chain(named).find_map(|jid| self.account_at(&jid))
+    }
+
+    fn account_at(&self, jid: &Jid) -> Option<BareJid> {
         if jid.bare() == self.jid {
-            let key = nick::key_of(&jid);
+            let key = nick::key_of(jid);
             self.reserved.get(&key).cloned().or_else(|| Some(self.occupants.get(&key)?.account()))
         } else {
             Some(jid.bare())

@@ -36,6 +36,9 @@ impl Room {
                 .await
                 .map_err(|error| if error == wait() { store_away(error) } else { error })?,
         };
+        for (_, hook) in &self.router.modules().delivered {
+            hook.on_unattended(&stanza, saved, &[recipient.account()], &self.router);
+        }
         self.send_direct(&recipient, &Direct { to: Vec::new(), stanza, saved, request: Some(request.id) });
         Ok(())
     }

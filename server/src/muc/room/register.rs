@@ -10,6 +10,8 @@ use crate::muc::record::Member;
 
 pub const FORM_TYPE: &str = "http://jabber.org/protocol/muc#register";
 const NICK: &str = "muc#register_roomnick";
+/// Siskin's switch for push notifications from a room that the user is not in.
+const OFFLINE: &str = "{http://tigase.org/protocol/muc}offline";
 /// Applications that are remembered for clients whose approval names only the nick.
 const APPLICANTS: usize = 64;
 /// Admins and owners who are sent an application while none is in the room.
@@ -19,28 +21,29 @@ impl Room {
     pub(super) fn registration(&self, actor: &Actor) -> Result<Element, StanzaError> {
         check_not_banned(actor)?;
         let element = |name| Element::new(name, ns::REGISTER);
-        Ok(match self.members.get(&actor.jid.bare()).and_then(|member| member.nick.as_ref()) {
-            Some(nick) => element("query").child(element("registered")).child(element("username").text(nick)),
-            None => element("query").child(
-                forms::form("form", FORM_TYPE).child(field("text-single", NICK, "Nick").child(required())),
-            ),
-        })
+        let member = self.members.get(&actor.jid.bare());
+        let nick = member.and_then(|member| member.nick.as_ref());
+        // Siskin turns the switch off with `<remove/>`, so it is shown as on only where that keeps the membership.
+        let is_on = member.is_some_and(|member| member.offline == Some(true));
+        let form = forms::form("form", FORM_TYPE)
+            .child(field("text-single", NICK, "Nick").child(required()).children(nick.map(value)))
+            .child(boolean_field(OFFLINE, "Notify me of messages while I am offline", is_on));
+        let registered =
+            nick.into_iter().flat_map(|nick| [element("registered"), element("username").text(nick)]);
+        Ok(element("query").children(registered).child(form))
     }
 
     pub(super) async fn register(&mut self, actor: &Actor, query: &Element) -> Result<(), StanzaError> {
         check_not_banned(actor)?;
         let account = actor.jid.bare();
         if query.find("remove", ns::REGISTER).is_some() {
-            return self
-                .change_members(
-                    vec![(account.clone(), self.member_as(&account, Affiliation::None))],
-                    actor.note(None),
-                )
-                .await;
+            let member = self.unregistered(&account);
+            return self.change_members(vec![(account, member)], actor.note(None)).await;
         }
         let form = Submitted::within(query)
             .ok_or_else(|| StanzaError::bad_request().with_text("the form is missing"))?;
         let nick = form.require(NICK, |nick| Some(nick.to_owned()))?;
+        let offline = form.boolean(OFFLINE)?;
         self.check_nick(&account, &nick::address(&self.jid, &nick)?)?;
         self.count_invitation(actor)?;
         // Membership brings entry, voice and the lists; a domain's brings them to all its accounts.
@@ -48,7 +51,7 @@ impl Room {
         if actor.affiliation >= Affiliation::Member
             || (self.may_look_inside(actor) && !is_silenced && !account.is_domain())
         {
-            return self.reserve(actor, account, nick).await;
+            return self.reserve(actor, account, nick, offline).await;
         }
         let application = forms::form("form", FORM_TYPE)
             .child(field("jid-single", "muc#jid", "Address").child(value(&account)))
@@ -84,15 +87,32 @@ impl Room {
             account
                 .ok_or_else(|| StanzaError::item_not_found().with_text("nobody has asked for that nick"))?,
             nick,
+            None,
         )
         .await
     }
 
-    async fn reserve(&mut self, actor: &Actor, account: BareJid, nick: String) -> Result<(), StanzaError> {
-        let member = Member {
-            nick: Some(nick),
-            ..self.member_as(&account, self.affiliation_of(&account).max(Affiliation::Member))
-        };
+    /// Siskin unregisters to turn its switch off, which must not cost the user a private group or a rank.
+    fn unregistered(&self, account: &BareJid) -> Member {
+        match self.members.get(account).filter(|member| member.offline == Some(true)) {
+            Some(member) if self.record.config.members_only || member.affiliation > Affiliation::Member => {
+                Member { offline: Some(false), nick: None, ..member.clone() }
+            }
+            _ => self.member_as(account, Affiliation::None),
+        }
+    }
+
+    async fn reserve(
+        &mut self,
+        actor: &Actor,
+        account: BareJid,
+        nick: String,
+        offline: Option<bool>,
+    ) -> Result<(), StanzaError> {
+        let known = self.member_as(&account, self.affiliation_of(&account).max(Affiliation::Member));
+        // A form that comes back with the switch as it was shown changes nothing.
+        let offline = offline.filter(|is_on| *is_on || known.offline.is_some()).or(known.offline);
+        let member = Member { nick: Some(nick), offline, ..known };
         self.change_members(vec![(account, member)], actor.note(None)).await
     }
 }

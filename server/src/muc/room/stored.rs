@@ -194,6 +194,7 @@ impl Room {
                 .filter(|known| known.affiliation == affiliation)
                 .and_then(|known| known.reason.clone()),
             hats: known.map(|known| known.hats.clone()).unwrap_or_default(),
+            offline: known.and_then(|known| known.offline).filter(|_| affiliation >= Affiliation::Member),
             changed: known.map_or(0, |known| known.changed),
             since: known
                 .filter(|known| known.affiliation >= Affiliation::Member)

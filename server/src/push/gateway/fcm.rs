@@ -1,5 +1,7 @@
 //! Google's push service, version 1 of its API, with an access token that a service account is given (RFC 7523).
 
+use std::sync::atomic::{AtomicU64, Ordering};
+
 use aws_lc_rs::rand::SystemRandom;
 use aws_lc_rs::signature::{RSA_PKCS1_SHA256, RsaKeyPair};
 use base64::Engine;
@@ -22,6 +24,8 @@ pub struct Fcm {
     url: String,
     /// With the time until which it is used. Held while it is fetched, so that many wake-ups make one request.
     token: Mutex<(Result<String, Outcome>, u64)>,
+    /// The earliest time at which a rejected token is replaced again.
+    next_renewal: AtomicU64,
 }
 
 #[derive(Deserialize)]
@@ -44,6 +48,7 @@ impl Fcm {
             account,
             key,
             token: Mutex::new((Ok(String::new()), 0)),
+            next_renewal: AtomicU64::new(0),
         })
     }
 
@@ -61,16 +66,34 @@ impl Fcm {
         let priority = if summary.priority == Priority::Silent { "normal" } else { "high" };
         let android = json!({ "priority": priority, "ttl": format!("{}s", summary.lifetime()) });
         let body = json!({ "message": { "token": device, "data": data, "android": android } }).to_string();
+        let mut sent = self.post(sender, &body, now).await;
+        // Google can revoke a token before it expires. The notification is sent again with a new one.
+        if sent.as_ref().is_err_and(|outcome| outcome.status == Some(401)) {
+            self.discard_token(now).await;
+            sent = self.post(sender, &body, now).await;
+        }
+        if let Err(Outcome { result: WakeUp::Refused, .. }) = sent {
+            let until = &mut self.token.lock().await.1;
+            *until = (now + AGAIN_SECONDS).min(*until);
+        }
+        sent
+    }
+
+    async fn post(&self, sender: &Sender, body: &str, now: u64) -> Result<(), Outcome> {
         let head = Request::post(&self.url)
             .header("authorization", format!("Bearer {}", self.token(sender, now).await?))
             .header("content-type", "application/json");
         // A wrong project is a 404 too, and is not to cost everybody's registration.
-        let sent = sender.post(head, body.into(), |_, answer| answer.contains("UNREGISTERED")).await;
-        if let Err((WakeUp::Refused, _)) = sent {
-            let until = &mut self.token.lock().await.1;
-            *until = (now + AGAIN_SECONDS).min(*until);
+        sender.post(head, body.into(), |_, answer| answer.contains("UNREGISTERED")).await.map(drop)
+    }
+
+    /// A burst of rejected requests causes one request for a token.
+    async fn discard_token(&self, now: u64) {
+        let mut token = self.token.lock().await;
+        if self.next_renewal.load(Ordering::Relaxed) <= now {
+            self.next_renewal.store(now + AGAIN_SECONDS, Ordering::Relaxed);
+            token.1 = 0;
         }
-        sent.map(drop)
     }
 
     async fn token(&self, sender: &Sender, now: u64) -> Result<String, Outcome> {

@@ -2,12 +2,14 @@
 
 mod apns;
 mod fcm;
+mod retry_after;
 pub mod webpush;
 
 use std::path::Path;
 use std::sync::OnceLock;
 use std::time::Duration;
 
+use hyper::StatusCode;
 use hyper::http::request;
 use rustls_pki_types::PrivatePkcs8KeyDer;
 use rustls_pki_types::pem::PemObject;
@@ -17,11 +19,14 @@ use super::news::Priority;
 use super::send::{Outcome, Summary};
 use crate::clock::Clock;
 use crate::config;
-use crate::http_client::{HttpClient, Reach};
+use crate::http_client::{HttpClient, HttpError, Reach};
 use crate::storage::push::{Endpoint, GatewayNode};
 use crate::telemetry::push::WakeUp;
 
 const PATIENCE: Duration = Duration::from_secs(10);
+/// Google asks for these pauses before a retry: at least, and after status 429 without `Retry-After`.
+const SHORTEST_RETRY: Duration = Duration::from_secs(10);
+const THROTTLED_RETRY: Duration = Duration::from_secs(60);
 const ANSWER_BYTES: usize = 4_096;
 /// Requests under way to the endpoints that accounts name, and as many to Apple and Google.
 const REQUESTS: usize = 1_024;
@@ -37,8 +42,12 @@ pub struct Gateway {
     clock: Clock,
 }
 
+type NewClient = fn(Reach, Option<&Path>, Duration) -> Result<HttpClient, HttpError>;
+
 struct Sender {
+    new_client: NewClient,
     reach: Reach,
+    clock: Clock,
     /// With the system's authorities it is made at its first use: they take time and memory, and many servers wake nobody.
     client: OnceLock<Option<HttpClient>>,
     turns: Semaphore,
@@ -61,8 +70,9 @@ impl Gateway {
             web: webpush::WebPush::new(vapid_key, reach)?,
             apns: apns.transpose()?,
             fcm: fcm.transpose()?,
-            to_anybody: Sender::new(reach, settings.ca.as_deref())?,
-            to_vendors: Sender::new(Reach::Any, settings.ca.as_deref())?,
+            to_anybody: Sender::new(HttpClient::reaching, reach, settings.ca.as_deref(), clock)?,
+            // Apple treats a burst of new connections as an attack.
+            to_vendors: Sender::new(HttpClient::http2_only, Reach::Any, settings.ca.as_deref(), clock)?,
             clock,
         })
     }
@@ -86,23 +96,28 @@ impl Gateway {
             (Endpoint::Fcm { token }, _, Some(fcm)) => {
                 fcm.send(&self.to_vendors, token, node, summary, now).await
             }
-            _ => Err((WakeUp::Refused, "this node has no key for the device's service".to_owned())),
+            _ => Err(Outcome::new(WakeUp::Refused, "this node has no key for the device's service")),
         };
-        sent.err().unwrap_or((WakeUp::Sent, String::new()))
+        sent.err().unwrap_or_else(|| Outcome::new(WakeUp::Sent, ""))
     }
 }
 
 impl Sender {
-    fn new(reach: Reach, authorities: Option<&Path>) -> Result<Sender, String> {
+    fn new(
+        new_client: NewClient,
+        reach: Reach,
+        authorities: Option<&Path>,
+        clock: Clock,
+    ) -> Result<Sender, String> {
         let client = match authorities {
             Some(_) => Some(
-                HttpClient::reaching(reach, authorities, PATIENCE)
+                new_client(reach, authorities, PATIENCE)
                     .map_err(|error| format!("modules.push.ca: {error}"))?,
             )
             .into(),
             None => OnceLock::new(),
         };
-        Ok(Sender { reach, client, turns: Semaphore::new(REQUESTS) })
+        Ok(Sender { new_client, reach, clock, client, turns: Semaphore::new(REQUESTS) })
     }
 
     /// `is_gone` reads the status and the body of a failure. No client learns of either.
@@ -113,21 +128,27 @@ impl Sender {
         is_gone: fn(u16, &str) -> bool,
     ) -> Result<String, Outcome> {
         let _turn = self.turns.acquire().await;
-        let client =
-            self.client.get_or_init(|| HttpClient::reaching(self.reach, None, PATIENCE).ok()).as_ref();
-        let (status, answer) = client
+        let client = self.client.get_or_init(|| (self.new_client)(self.reach, None, PATIENCE).ok()).as_ref();
+        let (response, answer) = client
             .ok_or_else(|| failed("there is no TLS"))?
-            .exchange(head, body.into(), ANSWER_BYTES)
+            .exchange_with_headers(head, body.into(), ANSWER_BYTES)
             .await
             .map_err(failed)?;
         let answer = String::from_utf8_lossy(&answer.unwrap_or_default()).into_owned();
+        let status = response.status;
         let result = match status.as_u16() {
             200..300 => return Ok(answer),
             status if is_gone(status, &answer) => WakeUp::Gone,
             400 | 401 | 403 | 404 => WakeUp::Refused,
             _ => WakeUp::Failed,
         };
-        Err((result, format!("{status}: {answer:.200}")))
+        let asked = retry_after::read(&response.headers, self.clock.now());
+        let default = if status == StatusCode::TOO_MANY_REQUESTS { THROTTLED_RETRY } else { SHORTEST_RETRY };
+        Err(Outcome {
+            status: Some(status.as_u16()),
+            retry_after: asked.unwrap_or(default).max(SHORTEST_RETRY),
+            ..Outcome::new(result, format!("{status}: {answer:.200}"))
+        })
     }
 }
 
@@ -139,7 +160,7 @@ impl Summary {
 }
 
 fn failed(why: impl ToString) -> Outcome {
-    (WakeUp::Failed, why.to_string())
+    Outcome { retry_after: SHORTEST_RETRY, ..Outcome::new(WakeUp::Failed, why) }
 }
 
 fn from_file<T>(key: &str, file: &Path, read: impl FnOnce(&str) -> Result<T, String>) -> Result<T, String> {
