@@ -6,7 +6,7 @@ import time
 import lab
 from checks import long, short
 from clients import client
-from devices import command, device, field, form, has
+from devices import attribute, command, device, encode, field, form, has, text_of
 from servers import Meerkat, meerkats
 from wire import JOIN, SM, Scripted, chat
 
@@ -104,6 +104,91 @@ async def another_server_is_told_of_no_account():
     assert field("message-count", publish) == "1" and not any(word in publish for word in ("private", phone.user, friend.user)), publish
 
 
+@short
+async def a_burst_of_notifications_shares_one_connection():
+    services = await Services().start()
+    server = await Meerkat(services.settings).start()
+    friend, phones = await client(server), [await services.phone(server, f"iphone{number}", "apns") for number in range(20)]
+    for phone in phones:
+        await phone.leave()
+    friend.send("".join(chat(phone.jid, "hello") for phone in phones))
+    assert {(await services.script.expect(device=phone.user))["connections"] for phone in phones} == {1}
+
+
+@short
+async def retries_follow_the_push_services_answer():
+    services = await Services().start()
+    server = await Meerkat(services.settings).start()
+    friend = await client(server)
+    for name in ("revoked", "throttled"):
+        phone = await services.phone(server, name, "fcm")
+        await phone.leave()
+        friend.send(chat(phone.jid, "hello"))
+        first = await services.script.expect(device=name)
+        if name == "throttled":
+            friend.send(chat(phone.jid, "a new message does not shorten the pause"))
+        pause = (await services.script.expect(device=name, status=200))["at"] - first["at"]
+        assert pause >= 16 if name == "throttled" else first["status"] == 401, (name, pause)
+
+
+@short
+async def a_remote_room_notifies_a_hibernating_occupant_once():
+    services = await Services().start()
+    server = await Meerkat(f'{services.settings}modules.push.content = "body"\nmodules.push.grace_seconds = 0').start()
+    other = await Meerkat("modules.muc.lock_new_rooms = false").start()
+    friend, phone, room = await client(other), await services.phone(server, "juliet"), f"ball@conference.{other.domain}"
+    desk = await client(server, "juliet")
+    for party, nick in ((friend, "friend"), (desk, "juliet")):
+        party.send(f"<presence to='{room}/{nick}'>{JOIN}</presence>")
+        await party.expect("<subject")
+    friend.send(f"<message to='{room}' type='groupchat'><body>before the phone joins</body></message>")
+    await desk.expect("before the phone joins")
+    without_history = JOIN.replace("/>", "><history maxstanzas='0'/></x>")
+    await phone.wire.ask(f"<presence to='{room}/juliet'>{without_history}</presence>", "<subject")
+    phone.wire.abort()
+    desk.send(f"<message to='{room}' type='groupchat'><body>her own</body></message>")
+    await friend.expect("her own")
+    for body in ("one", "two"):
+        friend.send(f"<message to='{room}' type='groupchat'><body>{body}</body></message>")
+        await services.script.expect(device="juliet", body=body, count=1)
+    assert not services.script.told()
+
+
+@short
+async def siskin_can_decrypt_its_notifications():
+    server = await Meerkat("modules.muc.lock_new_rooms = false").start()
+    phone, service, friend = await device(server), await device(server), await client(server)
+    key, room = encode(bytes(range(16))), f"ball@conference.{server.domain}"
+    extensions = (f"<encrypt xmlns='tigase:push:encrypt:0' alg='aes-128-gcm' max-size='400'>{key}</encrypt>"
+                  "<priority xmlns='tigase:push:priority:0'/><jingle xmlns='tigase:push:jingle:0'/>")
+    has(await phone.ask(f"<enable {PUSH} jid='{service.full}' node='n'>{extensions}</enable>"), "type='result'")
+    friend.send(f"<presence to='{room}/Romeo'>{JOIN}</presence>")
+    await friend.expect("<subject")
+    switch = form({"muc#register_roomnick": "Juliet", "{http://tigase.org/protocol/muc}offline": "true"})
+    has(await phone.ask(f"<query xmlns='jabber:iq:register'>{switch}</query>", room), "type='result'")
+    await phone.leave()
+
+    async def payload(stanza):
+        friend.send(stanza)
+        publish = await service.wire.expect("</pubsub></iq>")
+        service.wire.send(f"<iq type='result' id='{attribute('id', publish[publish.rindex('<iq'):])}' to='{server.domain}'/>")
+        assert len(data := text_of("encrypted", publish)) <= 400 and friend.user not in publish, publish
+        return await lab.Script("aes_gcm", key=key, iv=attribute("iv", publish), data=data).expect()
+
+    def call(action, inner=""):
+        element = f"<{action} xmlns='urn:xmpp:jingle-message:0' id='c1'>{inner}</{action}>"
+        return f"<message type='chat' to='{phone.jid}'>{element}</message>"
+
+    assert await payload(chat(phone.jid, "hello")) == {"type": "chat", "sender": friend.jid, "message": "hello", "unread": 1}
+    assert (await payload(chat(phone.jid, "ü" * 900, id="long")))["message"].startswith("ü" * 50)
+    said = await payload(f"<message to='{room}' type='groupchat'><body>dance</body></message>")
+    assert (said["type"], said["sender"], said["nickname"], said["message"]) == ("groupchat", room, "Romeo", "dance"), said
+    ring = await payload(call("propose", "<description xmlns='urn:xmpp:jingle:apps:rtp:1' media='audio'/>"))
+    assert (ring["type"], ring["sid"], ring["media"]) == ("call", "c1", ["audio"]), ring
+    assert ring["sender"].startswith(f"{friend.jid}/"), ring
+    assert (await payload(call("retract")))["message"] == "Missed call"
+
+
 @long
 async def a_wake_up_outlives_its_node():
     services = await Services().start()
@@ -122,3 +207,30 @@ async def a_wake_up_outlives_its_node():
     await services.script.expect(device="silent", seconds=120)
     assert not services.script.told(), "nobody is woken twice"
     return f"from the sender to the push service {statistics.median(times) * 1000:.0f} ms, at most {max(times) * 1000:.0f}"
+
+
+@long
+async def a_room_notifies_members_on_all_nodes_once():
+    services = await Services().start()
+    nodes = await meerkats(3, f'{services.settings}modules.push.content = "body"\nmodules.push.unacknowledged_seconds = 2')
+    friend, room, names = await client(nodes[0]), f"ball@conference.{nodes[0].domain}", []
+    friend.send(f"<presence to='{room}/friend'>{JOIN}</presence>")
+    owner, admin = (f"<query xmlns='http://jabber.org/protocol/muc#{role}'>{{}}</query>" for role in ("owner", "admin"))
+    await friend.ask(room, owner.format(form({})), "result", type="set")
+    phones = {}
+    for number, node in enumerate(nodes):
+        for state in ("offline", "hibernating", "silent"):
+            names.append(f"{state}{number}")
+            phone = phones[names[-1]] = await services.phone(node, names[-1])
+            await friend.ask(room, admin.format(f"<item affiliation='member' jid='{phone.jid}'/>"), "result", type="set")
+            await phone.wire.ask(f"<presence to='{room}/{phone.user}'>{JOIN}</presence>", "<subject")
+    await friend.ask(room, owner.format(form({"muc#roomconfig_membersonly": 1})), "result", type="set")
+    for number in range(3):
+        phones[f"hibernating{number}"].wire.abort()
+        await phones[f"offline{number}"].leave()
+        await friend.expect(f"{room}/offline{number}", "unavailable")
+    for body in ("one", "two"):
+        friend.send(f"<message to='{room}' type='groupchat'><body>{body}</body></message>")
+        for name in names:
+            await services.script.expect(device=name, body=body)
+    assert not services.script.told()

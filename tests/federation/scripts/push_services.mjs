@@ -1,5 +1,6 @@
 // Plays a WebPush service, APNs and FCM. It checks each signature, decrypts by http_ece, and tells what a device would get.
-// A device whose name has "gone" is unknown, and the first try for one with "busy" fails.
+// A device whose name has "gone" is unknown, and the first try for one with "busy" fails. The first try for "throttled" is told to
+// wait 16 seconds, and that for "revoked" ends the FCM access token.
 import assert from "node:assert";
 import crypto from "node:crypto";
 import { readFileSync } from "node:fs";
@@ -10,6 +11,9 @@ import ece from "http_ece";
 const { address, host, pem, apple, google } = JSON.parse(process.argv[2]);
 const tell = (told) => console.log(JSON.stringify(told));
 const [privateKey, authSecret, tried] = [crypto.createECDH("prime256v1"), crypto.randomBytes(16).toString("base64url"), new Set()];
+let [accessToken, connections] = ["granted", 0];
+// A handshake takes as long as over the internet, so that the requests of a burst find it unfinished.
+const SNICallback = (_, done) => setTimeout(done, 100);
 
 function claims(token, key) {
   const [header, body, signature] = token.split(".");
@@ -24,7 +28,7 @@ function read({ url, headers: { authorization }, httpVersion }, body) {
     return { device, ...JSON.parse(body).aps.alert };
   }
   if (url === "/v1/projects/app/messages:send") {
-    assert.equal(authorization, "Bearer granted");
+    assert.equal(authorization, `Bearer ${accessToken}`);
     const { token, data } = JSON.parse(body).message;
     return { device: token, ...data };
   }
@@ -34,15 +38,17 @@ function read({ url, headers: { authorization }, httpVersion }, body) {
   return { device, ...JSON.parse(ece.decrypt(body, { version: "aes128gcm", privateKey, authSecret })) };
 }
 
-createSecureServer({ cert: readFileSync(pem), key: readFileSync(pem), allowHTTP1: true }, async (request, response) => {
+createSecureServer({ cert: readFileSync(pem), key: readFileSync(pem), allowHTTP1: true, SNICallback }, async (request, response) => {
   const body = await buffer(request);
   if (request.url === "/token") {
     claims(new URLSearchParams(body.toString()).get("assertion"), { key: readFileSync(google) });
-    return response.end('{"access_token": "granted"}');
+    return response.end(JSON.stringify({ access_token: accessToken }));
   }
   const told = read(request, body);
-  const status = told.device.includes("gone") ? 410 : told.device.includes("busy") && !tried.has(told.device) ? 503 : 200;
+  const isFirst = !tried.has(told.device);
+  const status = told.device.includes("gone") ? 410 : (isFirst && { busy: 503, throttled: 429, revoked: 401 }[told.device]) || 200;
   tried.add(told.device);
-  response.writeHead(status).end();
-  tell({ ...told, status, at: Date.now() / 1000 });
-}).listen(443, address, () => tell({ p256dh: privateKey.generateKeys("base64url"), auth: authSecret }));
+  if (status === 401) accessToken += "+";
+  response.writeHead(status, status === 429 ? { "retry-after": "16" } : {}).end();
+  tell({ ...told, status, connections, at: Date.now() / 1000 });
+}).on("connection", () => connections++).listen(443, address, () => tell({ p256dh: privateKey.generateKeys("base64url"), auth: authSecret }));
