@@ -1,6 +1,8 @@
-"""Two servers of one kind on one core under the load tool; the memory of idle streams and of occupants; the take-over of rooms; PubSub."""
+"""Two servers of one kind on one core under the load tool; the memory of idle streams and of occupants;
+the take-over of rooms; a room with push; PubSub."""
 import asyncio
 import json
+import os
 import re
 import signal
 import statistics
@@ -12,6 +14,7 @@ import lab
 from checks.pubsub import NICK
 from checks.rooms import owner_nodes
 from clients import client
+from devices import form
 from servers import BINARY, Ejabberd, Meerkat, Prosody, meerkats
 from wire import JOIN, SM, Scripted, Wire, chat
 
@@ -131,6 +134,86 @@ async def take_over():
     await asyncio.gather(nodes[0].stop(), nodes[1].stop())
 
 
+async def sleeping_members():
+    """A members-only room with 100 members online and 900 asleep with push. The server has one core, all clients the other."""
+    print("| 900 members are | median at 20/s | 99th percentile | server CPU per message | notifications "
+          "| burst of 1,000 | its server CPU per message |")
+    print("|---|---|---|---|---|---|---|")
+    cores = os.sched_getaffinity(0)
+    os.sched_setaffinity(0, {1})
+    for state in ("offline", "hibernating"):
+        await room_with_sleepers(state)
+    os.sched_setaffinity(0, cores)
+
+
+async def room_with_sleepers(state):
+    server = Meerkat(UNBOUNDED + "c2s.resume_seconds = 3600")
+    server.command = ["taskset", "-c", "0", *server.command]
+    await server.start()
+    room, notified = f"family@conference.{server.domain}", []
+
+    async def log_in(name):
+        wire = await Wire.to_server(server)
+        await wire.log_in(name)
+        return wire
+
+    async def join(wire, name):
+        await wire.ask(f"<presence to='{room}/{name}'>{JOIN}</presence>", "<subject")
+
+    async def administer(namespace, content):
+        query = f"<query xmlns='http://jabber.org/protocol/muc#{namespace}'>{content}</query>"
+        answer = await owner.ask(f"<iq type='set' id='admin' to='{room}'>{query}</iq>", "<iq[^>]*id='admin'[^>]*>")
+        assert "type='result'" in answer, answer[-500:]
+
+    async def push_service(wire):
+        while await wire.read():
+            complete, _, wire.text = wire.text.rpartition("</iq>")
+            ids = re.findall("<iq[^>]* id='([^']*)'", complete)
+            notified.extend(ids)
+            wire.send("".join(f"<iq type='result' id='{id}' to='{server.domain}'/>" for id in ids))
+
+    async def speak(numbers):
+        """Seconds until the sender has the room's echo of the last."""
+        began = time.perf_counter()
+        owner.send("".join(f"<message to='{room}' type='groupchat'><body>number {one}.</body></message>" for one in numbers))
+        await owner.expect(f"number {numbers[-1]}\\.")
+        return time.perf_counter() - began
+
+    owner = await log_in("member0")
+    await join(owner, "member0")
+    # Members come first: a members-only room would invite each of them.
+    for first in range(1, 1000, 111):
+        jids = (f"member{number}@{server.domain}" for number in range(first, first + 111))
+        await administer("admin", "".join(f"<item affiliation='member' jid='{jid}'/>" for jid in jids))
+    await administer("owner", form({"muc#roomconfig_membersonly": 1, "muc#roomconfig_persistentroom": 1}))
+    tasks = [asyncio.create_task(push_service(await log_in("service")))]
+    for number in range(1, 1000):
+        wire, sleeps = await log_in(f"member{number}"), number <= 900
+        if sleeps:
+            enable = f"<enable xmlns='urn:xmpp:push:0' jid='service@{server.domain}/r' node='{number}'/>"
+            await wire.ask(f"<iq type='set' id='push'>{enable}</iq>", "id='push'")
+        if sleeps and state == "hibernating":
+            await wire.ask(f"<enable {SM} resume='true'/>", "<enabled")
+        if not sleeps or state == "hibernating":
+            await join(wire, f"member{number}")
+        if sleeps:
+            wire.abort()
+        else:
+            tasks.append(asyncio.create_task(discard(wire)))
+    await speak([0])
+    before, notified[:], latencies = processor_time(server), [], []
+    for number in range(1, 401):
+        latencies.append(await speak([number]))
+        await asyncio.sleep(max(0, 0.05 - latencies[-1]))
+    paced, count, before = (processor_time(server) - before) / 400, len(notified), processor_time(server)
+    burst = await speak(range(1000, 2000))
+    print(f"| {state} | {statistics.median(latencies) * 1000:.2f} ms | {sorted(latencies)[395] * 1000:.2f} ms "
+          f"| {paced:.0f} us | {count} | {burst:.2f} s | {(processor_time(server) - before) / 1000:.0f} us |", flush=True)
+    for task in tasks:
+        task.cancel()
+    await server.stop()
+
+
 def processor_time(server, threads=""):
     """In microseconds, of the threads whose names have that text."""
     tasks = Path(f"/proc/{server.process.pid}/task").iterdir()
@@ -200,6 +283,6 @@ async def pairs():
 
 
 async def main(names):
-    for measure in (idle_streams, pairs, occupants, take_over, many_nodes, last_items):
+    for measure in (idle_streams, pairs, occupants, take_over, sleeping_members, many_nodes, last_items):
         if not names or measure.__name__ in names:
             await measure()
