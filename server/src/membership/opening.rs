@@ -25,6 +25,7 @@ use crate::config;
 use crate::random::random_bytes;
 use crate::storage::{NodeState, Store};
 use crate::telemetry::health::{Condition, Health};
+use crate::tls::pem::{self, PemContent};
 
 /// How long somebody who has this node's name has to say so.
 const TWIN: Duration = Duration::from_secs(1);
@@ -280,18 +281,16 @@ async fn open(
 }
 
 fn proof(proof: &Proof) -> Result<links::Proof, OpenError> {
-    let read = |file: &Path, key: &str| {
-        let text = std::fs::read(file);
-        text.map_err(|error| {
-            OpenError::Cluster(format!("cluster.{key}: {} cannot be read: {error}", file.display()))
-        })
+    let read = |file: &Path, key: &str, content| {
+        let text = pem::read_clean(file, content).map(String::into_bytes);
+        text.map_err(|fault| OpenError::Cluster(format!("cluster.{key}: {} {fault}", file.display())))
     };
     match proof {
         Proof::Cookie(cookie) => Ok(links::Proof::Cookie(cookie.reveal().to_owned())),
         Proof::Certificates { ca, certificate, key } => Ok(links::Proof::Certificates {
-            ca: read(ca, "ca")?,
-            certificate: read(certificate, "certificate")?,
-            key: read(key, "key")?,
+            ca: read(ca, "ca", PemContent::Certificates)?,
+            certificate: read(certificate, "certificate", PemContent::Certificates)?,
+            key: read(key, "key", PemContent::PrivateKey)?,
         }),
     }
 }

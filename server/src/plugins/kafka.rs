@@ -23,6 +23,8 @@ use rdkafka::producer::{BaseRecord, Producer as _, ThreadedProducer};
 
 use crate::storage::events::{Event, EventBatch, EventStream, StreamStatus, Topic};
 use crate::storage::{Fut, Operation, Plugin, StoreObserver, watched};
+use crate::tls::CertificateFault;
+use crate::tls::pem::{self, PemContent};
 use context::{Connections, Kept, Loose, State, Window};
 
 /// How long a full queue is waited for before it is tried again.
@@ -63,6 +65,13 @@ pub struct Kafka {
 impl Kafka {
     /// Connects to nobody yet. The error is a sentence for the operator.
     pub fn new(options: Options) -> Result<Kafka, String> {
+        // OpenSSL also takes a directory, and its own format with trust settings.
+        if let Some(ca) = options.ca.as_ref().filter(|ca| options.tls && ca.is_file())
+            && let Err(fault) = pem::read_certificates(ca)
+            && !matches!(fault, CertificateFault::Unsupported { .. })
+        {
+            return Err(format!("{} (storage.kafka.ca) {fault}", ca.display()));
+        }
         let state = Arc::new(State::new(&options));
         let context = Loose { state: state.clone(), connections: Connections::new(&options.watch) };
         let loose = loose_settings(&options).create_with_context(context);
@@ -263,7 +272,10 @@ fn settings(options: &Options) -> ClientConfig {
         // So long a topic is waited for that its maker has just made.
         .set("topic.metadata.propagation.max.ms", "3000");
     if let Some(ca) = &options.ca {
-        settings.set("ssl.ca.location", ca.to_string_lossy());
+        match pem::read_clean(ca, PemContent::Certificates) {
+            Ok(certificates) => settings.set("ssl.ca.pem", certificates),
+            Err(_) => settings.set("ssl.ca.location", ca.to_string_lossy()),
+        };
     }
     if let Some((mechanism, username, password)) = &options.sasl {
         settings.set("sasl.mechanism", *mechanism).set("sasl.username", username);

@@ -39,6 +39,7 @@ mod schema;
 mod settle;
 mod spans;
 mod text;
+mod tls_files;
 pub mod tools;
 mod upgrade;
 mod verify;

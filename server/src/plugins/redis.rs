@@ -25,6 +25,7 @@ use crate::storage::cache::{
     Identity, Look, Token,
 };
 use crate::storage::{Operation, StoreError, StoreObserver, watched};
+use crate::tls::pem::{self, PemContent};
 use link::Link;
 
 const PING_EVERY: Duration = Duration::from_millis(100);
@@ -95,9 +96,9 @@ impl Redis {
 
     /// Reads the file of a certificate authority.
     pub fn authority(file: &Path) -> Result<Vec<u8>, StoreError> {
-        std::fs::read(file).map_err(|error| {
+        pem::read_clean(file, PemContent::Certificates).map(String::into_bytes).map_err(|fault| {
             let file = file.display();
-            StoreError::Unavailable(format!("{file} (storage.redis.authority) cannot be read: {error}"))
+            StoreError::Unavailable(format!("{file} (storage.redis.authority) {fault}"))
         })
     }
 

@@ -1,14 +1,11 @@
 //! A certificate with its key, as read from two files, and what TLS and SASL must know of it.
 
-use std::fs::File;
-use std::io::Read;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use aws_lc_rs::digest;
 use rustls::crypto::CryptoProvider;
-use rustls::pki_types::pem::{self, PemObject};
-use rustls::pki_types::{CertificateDer, PrivateKeyDer};
+use rustls::pki_types::CertificateDer;
 use rustls::sign::CertifiedKey;
 use rustls::{Error, InconsistentKeys};
 use x509_parser::extensions::GeneralName;
@@ -17,6 +14,7 @@ use x509_parser::signature_algorithm::SignatureAlgorithm;
 use x509_parser::x509::AlgorithmIdentifier;
 
 use super::error::{CertificateError, CertificateFault};
+use super::pem;
 
 /// No chain and no key comes near it.
 pub const FILE_MAX_BYTES: u64 = 1 << 20;
@@ -59,10 +57,11 @@ impl PairFiles {
         key: Result<Vec<u8>, CertificateFault>,
         provider: &CryptoProvider,
     ) -> Result<Certificate, CertificateError> {
-        let chain = chain.and_then(|pem| parse_chain(&pem)).map_err(|fault| self.certificate_error(fault))?;
+        let chain =
+            chain.and_then(|text| pem::certificates(&text)).map_err(|fault| self.certificate_error(fault))?;
         let parsed = chain.first().ok_or(CertificateFault::NoCertificate).and_then(Parsed::new);
         let parsed = parsed.map_err(|fault| self.certificate_error(fault))?;
-        let key = key.and_then(|pem| parse_key(&pem)).map_err(|fault| self.key_error(fault))?;
+        let key = key.and_then(|text| pem::private_key(&text)).map_err(|fault| self.key_error(fault))?;
         let key = provider
             .key_provider
             .load_private_key(key)
@@ -72,6 +71,12 @@ impl PairFiles {
         match certified.keys_match() {
             Ok(()) | Err(Error::InconsistentKeys(InconsistentKeys::Unknown)) => {}
             Err(Error::InconsistentKeys(_)) => {
+                let has_key = |der: &CertificateDer<'static>| {
+                    CertifiedKey::new(vec![der.clone()], certified.key.clone()).keys_match().is_ok()
+                };
+                if let Some(at) = certified.cert.iter().position(has_key) {
+                    return Err(self.certificate_error(CertificateFault::WrongOrder(at + 1)));
+                }
                 let certificate = self.certificate.clone();
                 return Err(self.key_error(CertificateFault::OtherKey { certificate }));
             }
@@ -94,31 +99,7 @@ impl PairFiles {
 }
 
 fn read(file: &Path) -> Result<Vec<u8>, CertificateFault> {
-    let mut bytes = Vec::new();
-    File::open(file)
-        .and_then(|file| file.take(FILE_MAX_BYTES + 1).read_to_end(&mut bytes))
-        .map_err(CertificateFault::Unreadable)?;
-    if bytes.len() as u64 > FILE_MAX_BYTES { Err(CertificateFault::TooLarge) } else { Ok(bytes) }
-}
-
-fn parse_chain(pem: &[u8]) -> Result<Vec<CertificateDer<'static>>, CertificateFault> {
-    CertificateDer::pem_slice_iter(pem)
-        .collect::<Result<_, _>>()
-        .map_err(|error| CertificateFault::NotPem(error.to_string()))
-}
-
-fn parse_key(pem: &[u8]) -> Result<PrivateKeyDer<'static>, CertificateFault> {
-    let encrypted = |pem: &[u8]| {
-        let text = String::from_utf8_lossy(pem);
-        text.contains("-----BEGIN ENCRYPTED PRIVATE KEY-----") || text.contains("Proc-Type: 4,ENCRYPTED")
-    };
-    match PrivateKeyDer::from_pem_slice(pem) {
-        // The old form of a passphrase is a header inside an ordinary section.
-        Ok(_) | Err(_) if encrypted(pem) => Err(CertificateFault::EncryptedKey),
-        Ok(key) => Ok(key),
-        Err(pem::Error::NoItemsFound) => Err(CertificateFault::NoKey),
-        Err(error) => Err(CertificateFault::NotPem(error.to_string())),
-    }
+    pem::read(file, FILE_MAX_BYTES)
 }
 
 /// What is read out of the certificate itself.

@@ -28,8 +28,14 @@ pub enum CertificateFault {
     Unreadable(io::Error),
     /// The server's own certificate cannot be put where it belongs.
     Unwritable(io::Error),
-    /// Larger than any chain or key.
-    TooLarge,
+    /// Larger than this many bytes.
+    TooLarge(u64),
+    /// DER or PKCS #12.
+    Binary,
+    /// A PEM section holds certificates in a format that this command converts.
+    Unsupported { label: String, line: usize, converter: &'static str },
+    /// The key belongs to the certificate at this position of the chain, counted from 1.
+    WrongOrder(usize),
     /// A PEM section is cut off or garbled.
     NotPem(String),
     /// PEM without a certificate, or no PEM.
@@ -54,7 +60,17 @@ impl fmt::Display for CertificateFault {
         match self {
             Unreadable(error) => write!(f, "cannot be read: {error}"),
             Unwritable(error) => write!(f, "cannot be written: {error}"),
-            TooLarge => write!(f, "is larger than {} bytes", super::certificate::FILE_MAX_BYTES),
+            TooLarge(limit) => write!(f, "is larger than {limit} bytes"),
+            Binary => write!(f, "is binary (DER or PKCS #12); convert it to PEM with openssl"),
+            Unsupported { label, line, converter } => {
+                write!(f, "has an unsupported {label} section at line {line}; convert it with `{converter}`")
+            }
+            WrongOrder(position) => {
+                write!(
+                    f,
+                    "has the server's certificate at position {position}; put it first, before its chain"
+                )
+            }
             NotPem(reason) => write!(f, "is not PEM: {reason}"),
             NoCertificate => write!(f, "holds no certificate in PEM"),
             NoKey => write!(f, "holds no private key in PEM"),

@@ -11,7 +11,7 @@ use rustls::server::ParsedCertificate;
 
 use super::certificate::{Certificate, PairFiles};
 use super::choice::ascii;
-use super::self_signed;
+use super::{pem, self_signed};
 use crate::config::{self, Domain};
 use crate::storage::Finding;
 
@@ -168,5 +168,12 @@ fn chain(
 pub fn system_roots() -> RootCertStore {
     let mut roots = RootCertStore::empty();
     roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
+    // That crate also reads this file, but skips what it does not understand.
+    if let Some(file) = std::env::var_os("SSL_CERT_FILE") {
+        match pem::read_certificates(Path::new(&file)) {
+            Ok(certificates) => _ = roots.add_parsable_certificates(certificates),
+            Err(fault) => tracing::warn!("SSL_CERT_FILE: {} {fault}", file.display()),
+        }
+    }
     roots
 }

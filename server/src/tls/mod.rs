@@ -9,6 +9,7 @@ mod certificate;
 mod choice;
 mod error;
 mod examine;
+pub mod pem;
 mod remote;
 mod self_signed;
 #[cfg(test)]

@@ -6,7 +6,6 @@ use std::sync::{Arc, OnceLock};
 
 use rustls::RootCertStore;
 use rustls::client::{verify_server_cert_signed_by_trust_anchor, verify_server_name};
-use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::server::{ParsedCertificate, WebPkiClientVerifier};
 use sha2::{Digest, Sha256};
@@ -16,7 +15,7 @@ use xmpp_core::date::format_utc;
 use xmpp_core::stream_error::printable;
 
 use super::certificate::names;
-use super::{ascii, system_roots};
+use super::{ascii, pem, system_roots};
 
 /// The authorities that other servers may have their certificates from.
 pub struct Trust(OnceLock<Arc<RootCertStore>>);
@@ -158,8 +157,11 @@ impl fmt::Display for Distrust {
 
 pub fn read_roots(file: &Path) -> Result<RootCertStore, String> {
     let mut roots = RootCertStore::empty();
-    for certificate in CertificateDer::pem_file_iter(file).map_err(|error| error.to_string())? {
-        roots.add(certificate.map_err(|error| error.to_string())?).map_err(|error| error.to_string())?;
+    let certificates = pem::read_certificates(file).map_err(|fault| format!("it {fault}"))?;
+    for (certificate, position) in certificates.into_iter().zip(1..) {
+        roots
+            .add(certificate)
+            .map_err(|error| format!("its certificate {position} cannot be used: {error}"))?;
     }
-    if roots.is_empty() { Err("there is no certificate in it".to_owned()) } else { Ok(roots) }
+    Ok(roots)
 }

@@ -8,7 +8,7 @@ use sqlx::ConnectOptions;
 use sqlx::postgres::PgConnectOptions;
 
 use super::failure::Named;
-use super::hosts;
+use super::{hosts, tls_files};
 use crate::storage::outbox::Gate;
 use crate::storage::{StoreError, Unwatched};
 
@@ -53,7 +53,7 @@ impl Options {
             let connect = connect.extra_float_digits(None);
             // Parsing leaves an IPv6 address in the brackets that only a URL has.
             let host = connect.get_host().trim_start_matches('[').trim_end_matches(']').to_owned();
-            Ok(connect.host(&host).disable_statement_logging())
+            tls_files::repair(connect.host(&host).disable_statement_logging(), url)
         };
         let hosts = hosts::split(url).iter().map(one).collect::<Result<Vec<_>, _>>()?;
         let first = hosts.first().ok_or_else(not_understood)?;

@@ -15,11 +15,11 @@ use aws_smithy_http_client::Builder;
 use aws_smithy_http_client::tls::rustls_provider::CryptoMode;
 use aws_smithy_http_client::tls::{Provider, TlsContext, TrustStore};
 use aws_smithy_runtime_api::client::dns::{DnsFuture, ResolveDns, ResolveDnsError};
-use rustls_pki_types::CertificateDer;
-use rustls_pki_types::pem::PemObject;
 
 use super::Options;
 use crate::storage::StoreError;
+use crate::tls::CertificateFault;
+use crate::tls::pem::{self, PemContent};
 
 /// Connections that nobody uses are closed before S3 closes them, so that none is used that is being closed.
 const IDLE: Duration = Duration::from_secs(4);
@@ -27,8 +27,7 @@ const IDLE: Duration = Duration::from_secs(4);
 pub fn connector(options: &Options) -> Result<SharedHttpClient, StoreError> {
     let mut trusted = TrustStore::default();
     if let Some(authorities) = &options.authorities {
-        check(authorities)?;
-        trusted = trusted.with_pem_certificate(authorities.as_slice());
+        trusted = trusted.with_pem_certificate(checked(authorities)?);
     }
     let unusable = |error| StoreError::Unavailable(format!("TLS to S3 cannot be set up: {error}"));
     let tls = TlsContext::builder().with_trust_store(trusted).build().map_err(unusable)?;
@@ -36,16 +35,16 @@ pub fn connector(options: &Options) -> Result<SharedHttpClient, StoreError> {
     Ok(builder.tls_context(tls).build_with_resolver(Resolver))
 }
 
-/// The client itself would panic.
-fn check(authorities: &[u8]) -> Result<(), StoreError> {
-    let refused =
-        |why: String| StoreError::Unavailable(format!("storage.s3.ca names no certificates: {why}"));
+/// The certificates as clean PEM. The client itself would panic on any that it cannot use.
+fn checked(authorities: &[u8]) -> Result<Vec<u8>, StoreError> {
+    let refused = |fault| StoreError::Unavailable(format!("the file of storage.s3.ca {fault}"));
     let mut roots = rustls::RootCertStore::empty();
-    for certificate in CertificateDer::pem_slice_iter(authorities) {
-        let certificate = certificate.map_err(|error| refused(error.to_string()))?;
-        roots.add(certificate).map_err(|error| refused(error.to_string()))?;
+    for certificate in pem::certificates(authorities).map_err(refused)? {
+        roots
+            .add(certificate)
+            .map_err(|error| refused(CertificateFault::BadCertificate(error.to_string())))?;
     }
-    if roots.is_empty() { Err(refused("there is none in it".to_owned())) } else { Ok(()) }
+    pem::clean(authorities, PemContent::Certificates).map(String::into_bytes).map_err(refused)
 }
 
 pub fn client(options: &Options, endpoint: Option<&str>, connector: SharedHttpClient) -> Client {

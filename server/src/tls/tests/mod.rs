@@ -3,6 +3,7 @@
 mod choice;
 mod faults;
 mod files;
+mod hand_made;
 mod handshake;
 mod resumption;
 mod self_signed;

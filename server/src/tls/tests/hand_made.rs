@@ -1,0 +1,99 @@
+//! PEM files as people assemble them: each gives the result of the clean file, or an error that names the cause.
+
+use super::super::pem::{self, PemContent};
+use super::super::read_roots;
+use super::*;
+
+fn variants(first: &str, second: &str) -> Vec<(&'static str, Vec<u8>)> {
+    let clean = format!("{first}{second}");
+    let utf16 = |text: &str, bytes: fn(u16) -> [u8; 2]| -> Vec<u8> {
+        format!("\u{feff}{text}").encode_utf16().flat_map(bytes).collect()
+    };
+    let each_line = |before: &str, after: &str| -> Vec<u8> {
+        clean.lines().flat_map(|line| format!("{before}{line}{after}").into_bytes()).collect()
+    };
+    vec![
+        ("no final newline", format!("{}{}", first.trim_end(), second.trim_end()).into()),
+        ("CRLF", each_line("", "\r\n")),
+        ("CR", each_line("", "\r")),
+        ("indented", each_line("  \t", "\n")),
+        ("no-break spaces", each_line("\u{a0}", " \n\n")),
+        ("one line", each_line("", " ")),
+        ("escaped newlines", each_line("", "\\n")),
+        ("two byte order marks", format!("\u{feff}{first}\u{feff}{second}").into()),
+        ("UTF-16", utf16(&clean, u16::to_be_bytes)),
+        ("mixed encodings", [utf16(first, u16::to_le_bytes), second.into()].concat()),
+        (
+            "comments",
+            [b"# M\xfcnchen".as_slice(), first.as_bytes(), b"subject=CN = a\n", second.as_bytes()].concat(),
+        ),
+    ]
+}
+
+#[test]
+fn every_variant_is_read_as_the_clean_file() {
+    let bench = Bench::new();
+    let (leaf, key) = bench.sign(&["montague.example"], &rcgen::PKCS_ECDSA_P256_SHA256);
+    let authority = bench.authority.pem();
+    let pair = bench.write("p", &leaf, &key);
+    let chain = [der_of(&pair.certificate), bench.authority.der().clone()];
+    for ((name, chain_file), (_, key_file)) in
+        variants(&leaf, &authority).into_iter().zip(variants(&leaf, &key))
+    {
+        fs::write(&pair.certificate, chain_file).unwrap();
+        fs::write(&pair.key, key_file).unwrap();
+        let tls = bench.start(vec![pair.clone()]);
+        assert_eq!(tls.choice.load().identities[0].certificate.certified.cert, chain, "{name}");
+        assert_eq!(read_roots(&pair.certificate).unwrap().len(), 2, "{name}");
+        let clean = |file: &Path, content| pem::read_clean(file, content).unwrap();
+        assert_eq!(
+            clean(&pair.certificate, PemContent::Certificates),
+            format!("{leaf}{authority}"),
+            "{name}"
+        );
+        assert_eq!(clean(&pair.key, PemContent::PrivateKey), key, "{name}");
+    }
+}
+
+#[test]
+fn a_certificate_that_is_commented_out_is_not_trusted() {
+    let (kept, removed) = (Bench::new().authority, Bench::new().authority.pem());
+    let every_line = removed.lines().map(|line| format!("# {line}\n")).collect::<Vec<_>>().concat();
+    for removed in [every_line, format!("#{removed}")] {
+        let certificates = pem::certificates(format!("{removed}{}", kept.pem()).as_bytes()).unwrap();
+        assert_eq!(certificates, [kept.der().clone()]);
+    }
+}
+
+#[test]
+fn a_damaged_second_certificate_is_an_error_with_its_line() {
+    let authority = Bench::new().authority;
+    let good = authority.pem();
+    let (line, lines) = (good.lines().count() + 1, good.lines().collect::<Vec<_>>());
+    let without = |at: usize| [&lines[..at], &lines[at + 1..]].concat().join("\n");
+    for (second, expected) in [
+        (without(0), "BEGIN line is missing".to_owned()),
+        (without(2), format!("the one at line {line} has the wrong length")),
+        (without(lines.len() - 1), format!("the section at line {line} has no END line")),
+        (good.replace("-----", "—–"), format!("line {line} belongs to a section")),
+        (good.replace("END CERTIFICATE", "END PRIVATE KEY"), "does not match its BEGIN line".to_owned()),
+        (good.replace('\n', "\n> "), format!("the section at line {line} contains '>'")),
+        (good.replace("CERTIFICATE", "PKCS7"), "convert it with `openssl pkcs7 -print_certs`".to_owned()),
+        (good.replace("CERTIFICATE", "TRUSTED CERTIFICATE"), "convert it with `openssl x509`".to_owned()),
+    ] {
+        let error = pem::certificates(format!("{good}{second}").as_bytes()).unwrap_err().to_string();
+        assert!(error.contains(&expected), "{error}");
+    }
+    assert!(pem::certificates(authority.der()).unwrap_err().to_string().starts_with("is binary"));
+}
+
+#[test]
+fn a_chain_in_the_wrong_order_is_not_blamed_on_the_key() {
+    let bench = Bench::new();
+    let (leaf, key) = bench.sign(&["montague.example"], &rcgen::PKCS_ECDSA_P256_SHA256);
+    let pair = bench.write("p", &format!("{}{leaf}", bench.authority.pem()), &key);
+    let started =
+        Tls::start(&settings(vec![pair]), &hosts(&["montague.example"]), bench.folder.path(), SECRET);
+    let error = started.map(|_| ()).unwrap_err()[0].to_string();
+    assert!(error.contains("p.crt has the server's certificate at position 2; put it first"), "{error}");
+}
