@@ -60,9 +60,18 @@ impl S2s {
             if !records.is_empty() {
                 return Ok(in_order(records, &mut rand::rng()));
             }
-            // RFC 6120 section 3.2.1 would call the domain itself after a failure too, which often is its web server.
-            if direct?.len() + starttls?.len() > 0 {
-                return Err(Failure::NotOffered);
+            // RFC 6120 section 3.2.1 would also fall back to the domain after a failed `_xmpp-server` query, but that
+            // address is often a web server. Here the fallback needs that record to be absent.
+            let is_denied = !starttls?.is_empty();
+            match direct {
+                Ok(records) if is_denied || !records.is_empty() => return Err(Failure::NotOffered),
+                Ok(_) => {}
+                // The domain may have direct TLS only, so the error must stay a temporary one.
+                Err(error) => {
+                    if is_denied || dns.addresses(&host).await?.is_empty() {
+                        return Err(error.into());
+                    }
+                }
             }
         }
         Ok(vec![Target { host, port: tls.usual_port(), tls, source: Source::Fallback }])
