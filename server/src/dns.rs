@@ -1,4 +1,4 @@
-//! Questions to DNS: SRV records, addresses, and answers that a resolver of this machine has validated.
+//! Questions to DNS: SRV records, addresses, and answers that a trusted resolver has validated.
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::time::Duration;
@@ -12,15 +12,19 @@ use hickory_resolver::proto::rr::{Name, RData, RecordType};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 
+use crate::config::Config;
+
 const PATIENCE: Duration = Duration::from_secs(3);
 /// The absence of a name is remembered no longer: a record that was forgotten is soon added.
 const NEGATIVE_TTL: Duration = Duration::from_secs(10);
 /// A stream asks once and lasts long, and the name server has a cache of its own.
 const CACHED_ANSWERS: u64 = 128;
+/// Docker's embedded resolver validates nothing and passes on the AD bit of its upstream.
+const DOCKER_RESOLVER: Ipv4Addr = Ipv4Addr::new(127, 0, 0, 11);
 
 pub struct Dns {
     resolver: TokioResolver,
-    /// A name server on this machine. On any longer way somebody could set the AD bit (RFC 4035 section 4.9.3).
+    /// The resolver whose AD bit is trusted.
     validator: Option<SocketAddr>,
 }
 
@@ -34,18 +38,9 @@ pub struct Srv {
 }
 
 impl Dns {
-    /// Asks these name servers, or else those of this machine.
-    pub fn new(name_servers: &[SocketAddr]) -> Result<Dns, DnsError> {
-        let mut all = name_servers.to_vec();
-        if all.is_empty()
-            && let Ok((system, _)) = hickory_resolver::system_conf::read_system_conf()
-        {
-            all.extend(system.name_servers().iter().map(|server| SocketAddr::new(server.ip, 53)));
-        }
-        Ok(Dns {
-            resolver: resolver(name_servers)?,
-            validator: all.into_iter().find(|server| server.ip().is_loopback()),
-        })
+    /// Uses `general.name_servers`, or else the system's name servers.
+    pub fn new(config: &Config) -> Result<Dns, DnsError> {
+        Ok(Dns { resolver: resolver(&config.general.name_servers)?, validator: dane_resolver(config) })
     }
 
     pub async fn srv(&self, service: &str, domain: &str) -> Result<Vec<Srv>, DnsError> {
@@ -117,6 +112,31 @@ impl Dns {
         let answer = tokio::time::timeout(PATIENCE, exchange).await.ok().flatten();
         answer.into_iter().flat_map(|answer| answer.answers).map(|record| record.data).collect()
     }
+}
+
+/// The resolver whose AD bit DANE trusts. It must validate, and nobody may be able to set the bit on the way from it
+/// (RFC 4035 section 4.9.3). A loopback address alone shows neither: it is often a forwarder.
+pub fn dane_resolver(config: &Config) -> Option<SocketAddr> {
+    config.s2s.dane_resolver.or_else(|| {
+        let mut servers = config.general.name_servers.clone();
+        if servers.is_empty() {
+            servers = trusted_servers(&std::fs::read_to_string("/etc/resolv.conf").ok()?);
+        }
+        servers.into_iter().find(|server| server.ip().is_loopback() && server.ip() != DOCKER_RESOLVER)
+    })
+}
+
+/// The name servers of a resolv.conf(5) that has `options trust-ad`.
+fn trusted_servers(resolv_conf: &str) -> Vec<SocketAddr> {
+    let values = |keyword: &str| -> Vec<&str> {
+        let lines = resolv_conf.lines().map(|line| line.split(['#', ';']).next().unwrap_or_default());
+        let lines = lines.map(str::split_whitespace);
+        lines.filter_map(|mut words| (words.next() == Some(keyword)).then_some(words)).flatten().collect()
+    };
+    if !values("options").contains(&"trust-ad") {
+        return Vec::new();
+    }
+    values("nameserver").into_iter().filter_map(|ip| Some(SocketAddr::new(ip.parse().ok()?, 53))).collect()
 }
 
 fn as_srv(record: &RData) -> Option<Srv> {

@@ -1,6 +1,6 @@
 //! `[s2s]`.
 
-use std::net::IpAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
 use std::str::FromStr;
 
@@ -15,8 +15,12 @@ settings! {
         now policy: Policy = Policy::Verified;
         /// The authorities whose certificates other servers may have, PEM. Absent: the system's.
         restart ca: Option<PathBuf> = None, like "\"/etc/meerkat/tls/partners-ca.pem\"";
-        /// Whether a record `TLSA 3 1 1` stands for an authority. Only a validating resolver on this machine is believed.
+        /// Accept a DNSSEC-validated `TLSA 3 1 1` record in place of a CA (DANE). See `dane_resolver`.
         now dane: bool = false;
+        /// The validating resolver that DANE trusts. The network path to it must be secure. Default: the first loopback
+        /// address of `general.name_servers`, or of /etc/resolv.conf if that has `options trust-ad`; never Docker's
+        /// 127.0.0.11. Without a resolver, DANE accepts no certificate.
+        now dane_resolver: Option<SocketAddr> = None, like "\"127.0.0.1:53\"";
         /// Whether DNS may lead to private, loopback and link-local addresses, and to ports below 1024 other than 443.
         now private_addresses: bool = false;
         /// This server's addresses as others reach them. With them host-meta names its ports of direct TLS (XEP-0487).

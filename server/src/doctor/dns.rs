@@ -22,7 +22,7 @@ struct Names<'a> {
 }
 
 pub async fn examine(config: &Config) -> Vec<Finding> {
-    let resolver = match Dns::new(&config.general.name_servers) {
+    let resolver = match Dns::new(config) {
         Ok(resolver) => resolver,
         Err(error) => {
             let advice = "look at /etc/resolv.conf, or name servers by general.name_servers";

@@ -5,6 +5,7 @@ use std::net::SocketAddr;
 
 use super::{listeners, talk};
 use crate::config::{Config, S2sTls};
+use crate::dns::dane_resolver;
 use crate::node::Listening;
 use crate::storage::Finding;
 use crate::tls::{Distrust, Trust};
@@ -17,6 +18,16 @@ pub async fn examine(config: &Config, listening: &Listening) -> Vec<Finding> {
     for (kind, _) in [("s2s", lacks_s2s), ("component", lacks_component)].iter().filter(|(_, lacks)| *lacks) {
         let advice = format!("stop the program that has it and restart, or set listen.{kind}");
         findings.push(Finding::warning(*kind, "a default port was taken at the start", advice));
+    }
+    if config.s2s.dane {
+        findings.push(match dane_resolver(config) {
+            Some(resolver) => Finding::ok("s2s", format!("DANE trusts the resolver at {resolver}")),
+            None => Finding::warning(
+                "s2s",
+                "s2s.dane has no effect: no validating resolver is trusted",
+                "set s2s.dane_resolver to a resolver that validates DNSSEC",
+            ),
+        });
     }
     let trust = match Trust::new(config.s2s.ca.as_deref()) {
         Ok(trust) => trust,

@@ -30,7 +30,7 @@ use xmpp_core::{StreamCondition, StreamError};
 pub use status::StreamReport;
 
 use crate::config::Config;
-use crate::dns::{Dns, DnsError};
+use crate::dns::{Dns, DnsError, dane_resolver};
 use crate::router::Router;
 use crate::router::routes::{Destination, Signal};
 use crate::streams::admission::Admission;
@@ -79,6 +79,7 @@ impl S2s {
 
     /// Switches federation on. The future gives each new route its task.
     pub fn start(self: Arc<Self>) -> impl Future<Output = ()> {
+        self.warn_of_unusable_dane();
         let mut opened = self.router.routes.federate();
         async move {
             let mut ticks = tokio::time::interval(REMEMBERED);
@@ -97,6 +98,7 @@ impl S2s {
     pub fn reload(&self) {
         self.admission.reload(&self.config());
         self.forget_dns();
+        self.warn_of_unusable_dane();
         self.domains.streams().iter().for_each(|(_, stream)| stream.control.call());
         self.router.routes.all().iter().for_each(|route| route.signal(Signal::Retry));
     }
@@ -123,7 +125,16 @@ impl S2s {
     fn dns(&self) -> Result<Arc<Dns>, DnsError> {
         match &mut *self.dns.lock() {
             Some(dns) => Ok(dns.clone()),
-            none => Ok(none.insert(Arc::new(Dns::new(&self.config().general.name_servers)?)).clone()),
+            none => Ok(none.insert(Arc::new(Dns::new(&self.config())?)).clone()),
+        }
+    }
+
+    fn warn_of_unusable_dane(&self) {
+        let config = self.config();
+        if config.s2s.dane && dane_resolver(&config).is_none() {
+            tracing::warn!(
+                "s2s.dane has no effect: no validating resolver is trusted; set s2s.dane_resolver"
+            );
         }
     }
 
