@@ -182,7 +182,7 @@ impl Reader {
     }
 
     pub fn jid(&mut self) -> Result<Jid, Malformed> {
-        self.text_as(|text| Jid::parse(text).ok())
+        self.text_as(|text| Jid::parse_stored(text).ok())
     }
 
     pub fn option<T>(

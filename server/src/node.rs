@@ -4,6 +4,7 @@ mod commands;
 mod daily;
 mod draining;
 mod failover;
+mod legacy_addresses;
 mod monitoring;
 mod parts;
 mod ports;
@@ -174,6 +175,7 @@ impl Node {
         };
         monitoring.health.condition("store").bad(format!("awaited: {place}"));
         let store = plugins::open(&config, data_dir, metrics.clone()).await.map_err(StartError::Store)?;
+        legacy_addresses::enforce_until_upgraded(&store).await;
         let among = ClusterParts::planned(&config, data_dir, &store, monitoring).await?;
         Node::build(config, data_dir, store, Clock::System, metrics, among).await
     }

@@ -1,6 +1,12 @@
 //! Addresses by RFC 7622: prepared when parsed, so that equal addresses are equal bytes.
+//!
+//! `parse` reads an address that may be another server's, and keeps a localpart or resource that PRECIS rejects. `new`,
+//! `with_resource` and the `prepare_*` functions create names, and are strict.
 
+mod foreign;
+mod precis;
 mod prepare;
+mod rules;
 mod serialize;
 
 use std::borrow::Borrow;
@@ -13,7 +19,12 @@ use std::sync::Arc;
 use memchr::memchr;
 use smallvec::SmallVec;
 
+pub use foreign::conform_resource;
 pub use prepare::{prepare_domain, prepare_local, prepare_password, prepare_resource};
+pub use rules::LegacyAddresses;
+
+use precis::Unicode;
+use rules::Rules;
 
 /// The longest a part may be, in bytes after preparation (RFC 7622 sections 3.2 to 3.4).
 pub const PART_MAX_BYTES: usize = 1023;
@@ -53,7 +64,20 @@ pub enum JidError {
 impl Jid {
     /// Splits by RFC 7622 section 3.2 (the first `/` begins the resource, the first `@` before it ends the
     /// local part) and prepares each part. What is prepared already costs one allocation.
+    ///
+    /// A localpart or resource that PRECIS rejects is kept as it is, unless it has control or separating characters.
     pub fn parse(text: &str) -> Result<Jid, JidError> {
+        Jid::parse_by(text, Rules::Received)
+    }
+
+    /// As [`Jid::parse`], for text from the database or another node: [`LegacyAddresses`] does not apply.
+    pub fn parse_stored(text: &str) -> Result<Jid, JidError> {
+        Jid::parse_by(text, Rules::Stored)
+    }
+
+    // Inlined, so that the ASCII path does not carry `rules`.
+    #[inline(always)]
+    fn parse_by(text: &str, rules: Rules) -> Result<Jid, JidError> {
         let (bare, resource) = match memchr(b'/', text.as_bytes()) {
             Some(at) => (&text[..at], Some(&text[at + 1..])),
             None => (text, None),
@@ -66,14 +90,23 @@ impl Jid {
             let domain_at = local.map_or(0, |local| local.len() + 1);
             return Ok(Jid::from_parts(Arc::from(text), domain_at, bare.len()));
         }
-        Jid::new(local, domain, resource)
+        Jid::prepare(local, domain, resource, rules)
     }
 
-    /// Prepares each part and puts them together.
+    /// Prepares each part and puts them together. A part that PRECIS rejects is an error.
     pub fn new(local: Option<&str>, domain: &str, resource: Option<&str>) -> Result<Jid, JidError> {
+        Jid::prepare(local, domain, resource, Rules::New)
+    }
+
+    fn prepare(
+        local: Option<&str>,
+        domain: &str,
+        resource: Option<&str>,
+        rules: Rules,
+    ) -> Result<Jid, JidError> {
         let mut text: SmallVec<[u8; 256]> = SmallVec::new();
         if let Some(local) = local {
-            text.extend_from_slice(prepare::local(local)?.as_bytes());
+            text.extend_from_slice(prepare::local(local, rules)?.as_bytes());
             text.push(b'@');
         }
         let domain_at = text.len();
@@ -81,7 +114,7 @@ impl Jid {
         let bare_len = text.len();
         if let Some(resource) = resource {
             text.push(b'/');
-            text.extend_from_slice(prepare::resource(resource)?.as_bytes());
+            text.extend_from_slice(prepare::resource(resource, rules)?.as_bytes());
         }
         let text = std::str::from_utf8(&text).map_err(|_| JidError::BadDomain)?;
         Ok(Jid::from_parts(Arc::from(text), domain_at, bare_len))
@@ -140,19 +173,68 @@ impl Jid {
 
     /// The bare address with this resource, which is prepared here.
     pub fn with_resource(&self, resource: &str) -> Result<Jid, JidError> {
-        let resource = prepare::resource(resource)?;
+        let resource = prepare::resource(resource, Rules::New)?;
         let mut text = String::with_capacity(usize::from(self.bare_len) + 1 + resource.len());
         text.push_str(self.bare_str());
         text.push('/');
         text.push_str(&resource);
         Ok(Jid::from_parts(Arc::from(text), usize::from(self.domain_at), usize::from(self.bare_len)))
     }
+
+    /// Whether a ban or block of one address covers the other. It does if they are equal, or if they differ only in a part
+    /// that PRECIS rejects and whose case-folded forms are equal: such a part was not normalised.
+    #[inline]
+    pub fn is_alike(&self, other: &Jid) -> bool {
+        self == other || (!(self.as_str().is_ascii() && other.as_str().is_ascii()) && self.folds_to(other))
+    }
+
+    /// As [`Jid::is_alike`], for the bare addresses.
+    #[inline]
+    pub fn is_alike_bare(&self, other: &Jid) -> bool {
+        let (one, two) = (self.bare_str(), other.bare_str());
+        one == two || (!(one.is_ascii() && two.is_ascii()) && self.to_bare().folds_to(&other.to_bare()))
+    }
+
+    #[cold]
+    fn folds_to(&self, other: &Jid) -> bool {
+        let alike = |one: Option<&str>, other: Option<&str>, is_valid: fn(&str) -> bool| match (one, other) {
+            (Some(one), Some(other)) if one != other => {
+                foreign::are_alike(one, other) && !(is_valid(one) && is_valid(other))
+            }
+            _ => one == other,
+        };
+        self.domain() == other.domain()
+            && alike(self.local(), other.local(), |local| prepare::username(local, Rules::Stored).is_ok())
+            && alike(self.resource(), other.resource(), |resource| {
+                precis::opaque_string(resource, Unicode::Current).is_some()
+            })
+    }
+
+    /// The address with its domain in A-labels (`xn--`), for a server that knows itself only by that spelling. The result is
+    /// for writing only: it is not prepared, and so not equal to this address.
+    pub fn with_a_labels(&self) -> Jid {
+        if self.domain().is_ascii() {
+            return self.clone();
+        }
+        let Ok(domain) = idna::domain_to_ascii(self.domain()) else { return self.clone() };
+        let (text, domain_at) = (self.as_str(), usize::from(self.domain_at));
+        let text = [&text[..domain_at], domain.as_str(), &text[usize::from(self.bare_len)..]].concat();
+        Jid::from_parts(Arc::from(text), domain_at, domain_at + domain.len())
+    }
 }
 
 impl BareJid {
     /// An address with a resource is refused as a bad resource.
     pub fn parse(text: &str) -> Result<BareJid, JidError> {
-        let jid = Jid::parse(text)?;
+        BareJid::without_resource(Jid::parse(text)?)
+    }
+
+    /// See [`Jid::parse_stored`].
+    pub fn parse_stored(text: &str) -> Result<BareJid, JidError> {
+        BareJid::without_resource(Jid::parse_stored(text)?)
+    }
+
+    fn without_resource(jid: Jid) -> Result<BareJid, JidError> {
         if jid.is_full() { Err(JidError::BadResource) } else { Ok(BareJid(jid)) }
     }
 
@@ -175,6 +257,16 @@ impl BareJid {
     /// Only a domain, no local part.
     pub fn is_domain(&self) -> bool {
         self.0.is_domain()
+    }
+
+    /// Whether an account or room of this name may be created: its localpart is valid by PRECIS.
+    pub fn is_strict(&self) -> bool {
+        self.local().is_none_or(|local| prepare::username(local, Rules::New).is_ok())
+    }
+
+    /// See [`Jid::is_alike`].
+    pub fn is_alike(&self, other: &BareJid) -> bool {
+        self.0.is_alike(&other.0)
     }
 
     pub fn jid(&self) -> Jid {

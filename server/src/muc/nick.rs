@@ -2,6 +2,7 @@
 
 use unicode_normalization::UnicodeNormalization;
 use unicode_security::skeleton;
+use xmpp_core::jid::conform_resource;
 use xmpp_core::{BareJid, Jid, StanzaError};
 
 const NICK_BYTES: usize = 128;
@@ -9,6 +10,7 @@ const NICK_BYTES: usize = 128;
 /// The form in which names are compared. ASCII stays as it is, so that `user1` and `userl` are two.
 pub fn key(name: &str) -> String {
     let mut folded = String::with_capacity(name.len());
+    let name = conform_resource(name);
     for letter in name.nfkc().flat_map(char::to_lowercase).filter(|letter| !is_invisible(*letter)) {
         match letter.is_ascii() {
             true => folded.push(letter),
@@ -29,12 +31,13 @@ pub fn key_of(address: &Jid) -> String {
     key(address.resource().unwrap_or_default())
 }
 
-/// The address that an occupant of this nick has.
+/// The address of an occupant with this nick. Characters that PRECIS rejects are removed, since strict clients drop every
+/// stanza from an address that has one. The room reports the change with status 210 (XEP-0045 section 7.2.2).
 pub fn address(room: &BareJid, nick: &str) -> Result<Jid, StanzaError> {
     if nick.len() > NICK_BYTES {
         return Err(StanzaError::not_acceptable().with_text(format!("a nick has at most {NICK_BYTES} bytes")));
     }
-    let address = room.with_resource(nick).ok().filter(|_| !key(nick).is_empty());
+    let address = room.with_resource(&conform_resource(nick)).ok().filter(|_| !key(nick).is_empty());
     address.ok_or_else(|| {
         StanzaError::jid_malformed().with_text("a nick is needed, of characters that can be seen")
     })

@@ -74,8 +74,21 @@ impl Node {
     pub fn affiliation_of(&self, jid: &BareJid) -> Affiliation {
         match *jid == self.at.service {
             true => Affiliation::Owner,
-            false => self.affiliations.get(jid).copied().unwrap_or(Affiliation::None),
+            false => match self.affiliations.get(jid) {
+                Some(affiliation) => *affiliation,
+                None if self.bans_other_spelling_of(jid) => Affiliation::Outcast,
+                None => Affiliation::None,
+            },
         }
+    }
+
+    /// A localpart that PRECIS rejects is not normalised, so a ban covers its other spellings. It is never ASCII.
+    fn bans_other_spelling_of(&self, jid: &BareJid) -> bool {
+        !jid.as_str().is_ascii()
+            && self
+                .affiliations
+                .iter()
+                .any(|(other, affiliation)| *affiliation == Affiliation::Outcast && other.is_alike(jid))
     }
 
     pub fn all_affiliations(&self) -> impl Iterator<Item = (&BareJid, Affiliation)> {

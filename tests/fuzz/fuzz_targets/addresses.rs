@@ -8,7 +8,10 @@ use xmpp_core::{BareJid, Jid};
 fuzz_target!(|text: &str| {
     if let Ok(jid) = Jid::parse(text) {
         assert_eq!(Jid::parse(jid.as_str()).as_ref(), Ok(&jid), "what is prepared stays");
-        assert_eq!(Jid::new(jid.local(), jid.domain(), jid.resource()).as_ref(), Ok(&jid));
+        match Jid::new(jid.local(), jid.domain(), jid.resource()) {
+            Ok(strict) => assert_eq!(strict, jid),
+            Err(_) => assert!(!text.is_ascii(), "only a part that is not ASCII is kept against PRECIS"),
+        }
         for part in [jid.local(), Some(jid.domain()), jid.resource()].into_iter().flatten() {
             assert!(!part.is_empty() && part.len() <= PART_MAX_BYTES);
         }

@@ -5,16 +5,15 @@ use std::borrow::Cow;
 use std::net::Ipv6Addr;
 
 use idna::uts46::{AsciiDenyList, DnsLength, Hyphens, Uts46};
-use precis_profiles::precis_core::profile::PrecisFastInvocation;
-use precis_profiles::{OpaqueString, UsernameCaseMapped};
 
-use super::{JidError, PART_MAX_BYTES};
+use super::rules::Rules;
+use super::{JidError, PART_MAX_BYTES, foreign, precis};
 
 /// The longest text that is looked at. Composition can shorten a text, but hardly to a quarter.
 const INPUT_MAX_BYTES: usize = 4 * PART_MAX_BYTES;
 
 pub fn prepare_local(local: &str) -> Result<String, JidError> {
-    self::local(local).map(Cow::into_owned)
+    self::local(local, Rules::New).map(Cow::into_owned)
 }
 
 pub fn prepare_domain(domain: &str) -> Result<String, JidError> {
@@ -22,12 +21,13 @@ pub fn prepare_domain(domain: &str) -> Result<String, JidError> {
 }
 
 pub fn prepare_resource(resource: &str) -> Result<String, JidError> {
-    self::resource(resource).map(Cow::into_owned)
+    self::resource(resource, Rules::New).map(Cow::into_owned)
 }
 
-/// The OpaqueString profile (RFC 8265 section 4.2) without the length limit of an address.
+/// The OpaqueString profile (RFC 8265 section 4.2) without the length limit of an address. Every emoji is allowed, also
+/// one with joiners or variation selectors.
 pub fn prepare_password(password: &str) -> Result<String, JidError> {
-    opaque(password).map(Cow::into_owned)
+    opaque(password, precis::password).map(Cow::into_owned)
 }
 
 /// Whether all parts are ASCII as preparation would leave them. An error is one that preparation would
@@ -45,15 +45,24 @@ pub fn is_prepared(local: Option<&str>, domain: &str, resource: Option<&str>) ->
         && resource.is_none_or(|resource| fits(resource) && all(resource, RESOURCE)))
 }
 
+pub fn local(local: &str, rules: Rules) -> Result<Cow<'_, str>, JidError> {
+    match username(local, rules) {
+        Err(JidError::BadLocal) if rules.keeps_foreign_parts() && foreign::is_local(local) => {
+            bounded(Cow::Borrowed(local))
+        }
+        prepared => prepared,
+    }
+}
+
 /// UsernameCaseMapped without `"&'/:<>@` (RFC 7622 section 3.3).
-pub fn local(local: &str) -> Result<Cow<'_, str>, JidError> {
+pub fn username(local: &str, rules: Rules) -> Result<Cow<'_, str>, JidError> {
     if all(local, LOCAL) {
         return bounded(Cow::Borrowed(local));
     }
     let prepared = if local.is_ascii() {
         Cow::Owned(local.to_ascii_lowercase())
     } else {
-        stable(local, JidError::BadLocal, |text| UsernameCaseMapped::enforce(text).ok())?
+        stable(local, JidError::BadLocal, |text| precis::username(text, rules.unicode()))?
     };
     // Excluded characters are looked for behind the mappings: a fullwidth '@' becomes one.
     if prepared.bytes().any(|byte| byte.is_ascii() && CLASSES[usize::from(byte)] & LOCAL == 0) {
@@ -95,18 +104,26 @@ pub fn domain(domain: &str) -> Result<Cow<'_, str>, JidError> {
 }
 
 /// OpaqueString (RFC 7622 section 3.4).
-pub fn resource(resource: &str) -> Result<Cow<'_, str>, JidError> {
-    bounded(opaque(resource)?)
+pub fn resource(resource: &str, rules: Rules) -> Result<Cow<'_, str>, JidError> {
+    match opaque(resource, |text| precis::opaque_string(text, rules.unicode())) {
+        Err(JidError::BadResource) if rules.keeps_foreign_parts() && foreign::is_resource(resource) => {
+            bounded(Cow::Borrowed(resource))
+        }
+        prepared => bounded(prepared?),
+    }
 }
 
-fn opaque(text: &str) -> Result<Cow<'_, str>, JidError> {
+fn opaque(
+    text: &str,
+    enforce: impl for<'a> Fn(&'a str) -> Option<Cow<'a, str>>,
+) -> Result<Cow<'_, str>, JidError> {
     if text.is_empty() {
         return Err(JidError::EmptyPart);
     }
     if all(text, RESOURCE) {
         return Ok(Cow::Borrowed(text));
     }
-    stable(text, JidError::BadResource, |text| OpaqueString::enforce(text).ok())
+    stable(text, JidError::BadResource, enforce)
 }
 
 /// Applies a profile until the text no longer changes (RFC 8264 section 7: rules can leave something that

@@ -39,12 +39,14 @@ fn examples_that_are_none() {
         ("\"juliet\"@example.com", JidError::BadLocal),
         ("foo bar@example.com", JidError::BadLocal),
         ("@example.com/", JidError::EmptyPart),
-        ("henry\u{2163}@example.com", JidError::BadLocal),
-        ("\u{265a}@example.com", JidError::BadLocal),
         ("juliet@", JidError::NoDomain),
         ("/foobar", JidError::NoDomain),
     ] {
         assert_eq!(parse(text), Err(error), "{text}");
+    }
+    // No such name is created here, but another server may have it.
+    for local in ["henry\u{2163}", "\u{265a}"] {
+        assert_eq!(Jid::new(Some(local), "example.com", None), Err(JidError::BadLocal));
     }
     assert_eq!(parse("juliet@example.com/ foo").as_deref(), Ok("juliet@example.com/ foo"));
 }

@@ -93,7 +93,10 @@ proptest! {
     fn what_is_prepared_stays(text in text(0..12)) {
         if let Ok(jid) = Jid::parse(&text) {
             check(&jid)?;
-            prop_assert_eq!(&Jid::new(jid.local(), jid.domain(), jid.resource()).ok(), &Some(jid));
+            match Jid::new(jid.local(), jid.domain(), jid.resource()) {
+                Ok(strict) => prop_assert_eq!(strict, jid),
+                Err(_) => prop_assert!(!text.is_ascii()),
+            }
         }
     }
 
@@ -112,7 +115,9 @@ proptest! {
         }
         // Separators inside a part make a difference; without any, both ways are the same.
         let separators = |part: &str| part.contains(['@', '/']);
-        if !separators(&local) && !separators(&domain) {
+        // Only `parse` keeps parts that PRECIS rejects, and those are never ASCII.
+        let is_foreign = jid.is_err() && !(local.is_ascii() && resource.is_ascii());
+        if !separators(&local) && !separators(&domain) && !is_foreign {
             prop_assert_eq!(jid.ok(), written.ok());
         }
     }

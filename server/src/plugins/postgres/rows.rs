@@ -42,11 +42,12 @@ pub fn item(row: ItemRow, named: &Named) -> Result<RosterItem, StoreError> {
 }
 
 pub fn contact(text: &str, named: &Named) -> Result<BareJid, StoreError> {
-    BareJid::parse(text).map_err(|error| named.damaged(format!("the address {text:?} is none: {error}")))
+    BareJid::parse_stored(text)
+        .map_err(|error| named.damaged(format!("the address {text:?} is none: {error}")))
 }
 
 pub fn full_jid(text: &str, named: &Named) -> Result<Jid, StoreError> {
-    Jid::parse(text).map_err(|error| named.damaged(format!("the address {text:?} is none: {error}")))
+    Jid::parse_stored(text).map_err(|error| named.damaged(format!("the address {text:?} is none: {error}")))
 }
 
 pub fn account((number, jid, created, banned): AccountRow, named: &Named) -> Result<Account, StoreError> {

@@ -105,7 +105,7 @@ impl<S: SqlReader> PubsubStore for S {
         let sql =
             format!("SELECT jid, state FROM pubsub_entity WHERE node = $1 AND {condition} ORDER BY jid");
         let values = [Number(node)].into_iter().chain(of.map(text)).collect();
-        read(self, sql, values, |row| Some((Jid::parse(&row.text()).ok()?, row.text())))
+        read(self, sql, values, |row| Some((Jid::parse_stored(&row.text()).ok()?, row.text())))
     }
 
     fn hidden_from<'a>(&'a self, accounts: &'a [BareJid], viewer: &'a Jid) -> StoreFut<'a, Vec<BareJid>> {
@@ -117,7 +117,7 @@ impl<S: SqlReader> PubsubStore for S {
             (S::DIALECT.table_of)("$1")
         );
         let values = vec![list(accounts), text(viewer.bare_str()), text(viewer), text(viewer.domain())];
-        read(self, sql, values, |row| BareJid::parse(&row.text()).ok())
+        read(self, sql, values, |row| BareJid::parse_stored(&row.text()).ok())
     }
 }
 
@@ -141,7 +141,7 @@ pub(super) fn counters(row: &mut SqlRow) -> NodeCounters {
 fn node(row: &mut SqlRow) -> Option<StoredNode> {
     let counters = counters(row);
     let at = NodeRef {
-        service: BareJid::parse(&row.text()).ok()?,
+        service: BareJid::parse_stored(&row.text()).ok()?,
         name: row.text(),
         number: row.number(),
         version: row.number(),
@@ -152,7 +152,7 @@ fn node(row: &mut SqlRow) -> Option<StoredNode> {
     let mut affiliations = Vec::new();
     let mut words = pairs.split(' ');
     while let Some((jid, state)) = words.next().zip(words.next()) {
-        affiliations.push((BareJid::parse(jid).ok()?, state.to_owned()));
+        affiliations.push((BareJid::parse_stored(jid).ok()?, state.to_owned()));
     }
     Some(StoredNode { at, counters, config, affiliations })
 }

@@ -144,7 +144,7 @@ fn account(rest: &mut &[u8]) -> Option<AccountEvent> {
     *rest = bytes;
     let change = *CHANGES.get(change as usize)?;
     let time = read_number(rest)?;
-    let account = BareJid::parse(std::str::from_utf8(read_bytes(rest)?).ok()?).ok()?;
+    let account = BareJid::parse_stored(std::str::from_utf8(read_bytes(rest)?).ok()?).ok()?;
     let reason = match read_number(rest)? {
         0 => None,
         length => {

@@ -1,0 +1,35 @@
+//! Refuses addresses that the previous release cannot read, until the upgrade is finished (docs/upgrade.md).
+
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
+use xmpp_core::jid::LegacyAddresses;
+
+use crate::storage::Store;
+
+/// Every release that knows this schema version reads current Unicode and foreign addresses.
+const FIRST_SCHEMA: u32 = 15;
+const CHECK_EVERY: Duration = Duration::from_secs(3);
+
+pub(super) async fn enforce_until_upgraded(store: &Arc<dyn Store>) {
+    if !is_upgraded(&**store).await {
+        tracing::info!("addresses are limited to Unicode 6.3 until the upgrade is finished");
+        tokio::spawn(lift_when_upgraded(LegacyAddresses::enforce(), Arc::downgrade(store)));
+    }
+}
+
+async fn lift_when_upgraded(legacy: LegacyAddresses, store: Weak<dyn Store>) {
+    loop {
+        tokio::time::sleep(CHECK_EVERY).await;
+        let Some(store) = store.upgrade() else { return };
+        if is_upgraded(&*store).await {
+            drop(legacy);
+            tracing::info!("addresses are no longer limited to Unicode 6.3");
+            return;
+        }
+    }
+}
+
+async fn is_upgraded(store: &dyn Store) -> bool {
+    store.schema().await.is_ok_and(|schema| schema.version >= FIRST_SCHEMA)
+}
