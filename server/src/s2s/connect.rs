@@ -54,6 +54,8 @@ pub struct Connected {
     pub established: Established,
     pub security: Security,
     pub ground: Ground,
+    /// The other server was addressed by the A-labels of its domain.
+    pub uses_a_labels: bool,
 }
 
 impl S2s {
@@ -111,7 +113,12 @@ impl S2s {
         let mut furthest = Failure::NoSuchDomain;
         for (at, target) in targets.iter().enumerate() {
             let limits = if at + 1 < targets.len() { BEFORE_NEXT } else { LAST_TARGET };
-            match Box::pin(self.try_target(pair, &purpose, target, limits)).await {
+            let mut tried = Box::pin(self.try_target(pair, &purpose, target, limits, false)).await;
+            // RFC 7622 section 3.2.1 requires U-labels, but Prosody serves a name only as its operator spelled it.
+            if !pair.theirs.as_str().is_ascii() && tried.as_ref().is_err_and(Failure::is_host_unknown) {
+                tried = Box::pin(self.try_target(pair, &purpose, target, limits, true)).await;
+            }
+            match tried {
                 // Its server has spoken, and would say the same at another address.
                 Err(failure @ (Failure::External(_) | Failure::Dialback(Verdict::Invalid))) => {
                     return Err(failure);
@@ -130,6 +137,7 @@ impl S2s {
         purpose: &Purpose,
         target: &Target,
         limits: (Duration, Duration),
+        uses_a_labels: bool,
     ) -> Result<Connected, Failure> {
         let (stream, address) = self.connect_tcp(target, limits.0).await?;
         watch_connection(&stream, SENDING_TIMEOUT);
@@ -137,6 +145,9 @@ impl S2s {
         let negotiation = async {
             let is_direct = target.tls == S2sTls::Direct;
             let mut outgoing = Outgoing::new(pair.clone(), purpose.clone(), is_direct);
+            if uses_a_labels {
+                outgoing.use_a_labels();
+            }
             let mut step = if is_direct { Step::StartTls } else { Step::Restart };
             let mut secured = None;
             loop {
@@ -159,7 +170,9 @@ impl S2s {
             }
         };
         match timeout(limits.1, negotiation).await.unwrap_or(Err(Failure::Timeout)) {
-            Ok((established, (security, ground))) => Ok(Connected { xml, established, security, ground }),
+            Ok((established, (security, ground))) => {
+                Ok(Connected { xml, established, security, ground, uses_a_labels })
+            }
             Err(failure) => {
                 hang_up(xml, if let Failure::Stream(end) = &failure { Some(end) } else { None });
                 Err(failure)

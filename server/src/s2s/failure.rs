@@ -45,6 +45,11 @@ impl Failure {
         }
     }
 
+    pub fn is_host_unknown(&self) -> bool {
+        matches!(self, Failure::Stream(end)
+            if matches!(&**end, StreamEnd::Received(Some(error)) if error.condition == StreamCondition::HostUnknown))
+    }
+
     /// Will it take somebody's hand, rather than some seconds, to mend it?
     pub fn is_lasting(&self) -> bool {
         use Failure::*;

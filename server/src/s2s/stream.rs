@@ -62,6 +62,7 @@ impl Stream {
         let mut stream = Stream::new(s2s, xml, incoming.id, security, (true, incoming.is_bidi, false));
         (stream.authenticate_by, stream._permit) = (until, Some(permit));
         stream.idle *= INCOMING_IDLE_FACTOR;
+        stream.exchange.sender.uses_a_labels = incoming.uses_a_labels;
         let begun = match step {
             Step::Authenticated(pair) => {
                 stream.add(Authenticated { pair, proof: Proof::External, ground: Ground::Certificate })
@@ -74,11 +75,12 @@ impl Stream {
 
     /// Starts the task of a stream that this server opened.
     pub fn initiate(s2s: &Arc<S2s>, pair: Pair, connected: Connected) -> Arc<StreamHandle> {
-        let Connected { xml, established, security, ground } = connected;
+        let Connected { xml, established, security, ground, uses_a_labels } = connected;
         let features = established.features;
         let mut stream =
             Stream::new(s2s, xml, established.id, security, (false, features.bidi, features.dialback_errors));
         stream.exchange.sender.max_bytes = features.max_bytes.unwrap_or(usize::MAX);
+        stream.exchange.sender.uses_a_labels = uses_a_labels;
         if features.stream_management {
             stream.exchange.enable();
         }
@@ -134,6 +136,10 @@ impl Stream {
         let mut until = self.look_around()?;
         loop {
             let element = match self.exchange.next(until).await? {
+                Some(Frame::Stanza(stanza)) if self.is_send_only() && stanza.is_error() => {
+                    self.handle_bounce(stanza);
+                    continue;
+                }
                 Some(Frame::Stanza(stanza)) => {
                     let pair = self.pair_of(&stanza)?;
                     self.exchange.submit(stanza, Some(&self.pairs[pair].1));
@@ -153,8 +159,26 @@ impl Stream {
         }
     }
 
+    fn is_send_only(&self) -> bool {
+        !self.handle.is_incoming && !self.handle.is_bidi
+    }
+
+    /// ejabberd answers a stanza that it cannot decode on the stream that carried it, even if that stream is one-way. The
+    /// peer was authenticated for these pairs when the stream was opened.
+    fn handle_bounce(&mut self, stanza: Stanza) {
+        match find_pair(self.pairs.iter().map(|(known, _)| &known.pair), &stanza) {
+            Ok(_) => self.exchange.submit(stanza, None),
+            Err(_) => self.discard("error stanza for other domains"),
+        }
+    }
+
+    fn discard(&mut self, reason: &'static str) {
+        tracing::debug!(address = %self.handle.security.address, reason, "dropped a stanza from a remote server");
+        self.exchange.discard();
+    }
+
     fn pair_of(&self, stanza: &Stanza) -> Result<usize, StreamEnd> {
-        if !self.handle.is_incoming && !self.handle.is_bidi {
+        if self.is_send_only() {
             return Err(StreamEnd::fault(
                 StreamCondition::NotAuthorized,
                 "this stream carries stanzas one way",
@@ -170,8 +194,11 @@ impl Stream {
     ) -> Result<(), StreamEnd> {
         match fault {
             Fault::From if !self.pairs.is_empty() => {
-                tracing::debug!(address = %self.handle.security.address, "a stanza from a malformed address is dropped");
-                self.exchange.inbound.skip();
+                self.discard("malformed sender address");
+                return Ok(());
+            }
+            _ if self.is_send_only() && stanza.is_error() => {
+                self.discard("malformed error stanza");
                 return Ok(());
             }
             Fault::To => {
@@ -334,7 +361,10 @@ impl Stream {
         Ok(())
     }
 
-    fn write(&mut self, dialback: Dialback) {
+    fn write(&mut self, mut dialback: Dialback) {
+        if self.exchange.sender.uses_a_labels {
+            dialback.use_a_labels();
+        }
         dialback.write(&mut self.exchange.xml.out);
     }
 

@@ -137,11 +137,16 @@ impl Exchange {
 
     /// Answers a stanza that cannot be routed. The stream goes on, for it carries those of others too.
     pub fn refuse(&mut self, stanza: &Stanza, condition: Condition) {
+        let Some(reply) = stanza.error_reply(&StanzaError::new(condition)) else { return self.discard() };
         self.inbound.skip();
-        if let Some(reply) = stanza.error_reply(&StanzaError::new(condition)) {
-            self.router.metrics.stanza_error(condition);
-            self.router.answer_remote(self.inbound.instance.as_ref(), reply);
-        }
+        self.router.metrics.stanza_error(condition);
+        self.router.answer_remote(self.inbound.instance.as_ref(), reply);
+    }
+
+    /// Drops and counts a stanza that can be neither routed nor answered.
+    pub fn discard(&mut self) {
+        self.inbound.skip();
+        self.router.metrics.remote.dropped.of(self.kind).add(1);
     }
 
     /// Asks for stream management.

@@ -76,6 +76,8 @@ pub struct Sender {
     pub confirm: Confirm,
     /// The largest stanza that the other end takes (XEP-0478).
     pub max_bytes: usize,
+    /// The other end knows its internationalized domain only in A-labels.
+    pub uses_a_labels: bool,
     pub had_presence: bool,
     has_answered: bool,
 }
@@ -101,6 +103,7 @@ impl Default for Sender {
             request: None,
             confirm: Confirm::Ping,
             max_bytes: usize::MAX,
+            uses_a_labels: false,
             had_presence: false,
             has_answered: false,
         }
@@ -150,9 +153,9 @@ impl Sender {
             Some(from) if delivery.saved.is_some() && delivery.time + DELAYED < time => {
                 let mut delayed = delivery.stanza.clone();
                 add_delay(&mut delayed, from.domain(), delivery.time);
-                delayed.write(out);
+                self.write_stanza(&delayed, out);
             }
-            _ => delivery.stanza.write(out),
+            _ => self.write_stanza(&delivery.stanza, out),
         }
         if out.len() - start > self.max_bytes {
             out.truncate(start);
@@ -174,6 +177,13 @@ impl Sender {
         self.unconfirmed.push_back((self.turn, delivery, now));
     }
 
+    fn write_stanza(&self, stanza: &Stanza, out: &mut Vec<u8>) {
+        match &stanza.to {
+            Some(to) if self.uses_a_labels => stanza.write_to(&to.with_a_labels(), out),
+            _ => stanza.write(out),
+        }
+    }
+
     pub(super) fn write_request(&mut self, router: &Router, out: &mut Vec<u8>) {
         if self.request.is_some() || self.is_confirmed() {
             return;
@@ -186,7 +196,7 @@ impl Sender {
                 let iq = Stanza::iq(Type::Get, expected.id())
                     .with_from(pair.ours.clone())
                     .with_to(pair.theirs.clone());
-                iq.with_child(&Element::new("ping", ns::PING)).write(out);
+                self.write_stanza(&iq.with_child(&Element::new("ping", ns::PING)), out);
                 ping = Some(expected);
             }
             (_, None) => return,

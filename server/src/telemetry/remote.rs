@@ -23,6 +23,7 @@ pub struct RemoteMetrics {
     pub streams: Per<StreamKind, Gauge>,
     pub received: Per<StreamKind, Counter>,
     pub sent: Per<StreamKind, Counter>,
+    pub dropped: Per<StreamKind, Counter>,
     pub routes_away: Gauge,
     pub connect_failures: Counter,
     pub bounced: Counter,
@@ -38,6 +39,8 @@ impl RemoteMetrics {
             &self.received,
         )?;
         page.counters("meerkat_s2s_stanzas_sent", "Stanzas to servers and components.", &self.sent)?;
+        let help = "Malformed stanzas from servers and components that were dropped without an error reply.";
+        page.counters("meerkat_s2s_stanzas_dropped", help, &self.dropped)?;
         let help = "Routes whose server cannot be reached.";
         page.gauge("meerkat_s2s_routes_away", help, None, self.routes_away.value())?;
         let help = "Attempts to reach another server that failed.";

@@ -94,6 +94,15 @@ impl Dialback {
         }
     }
 
+    /// For a server that knows its own domain only in A-labels.
+    pub fn use_a_labels(&mut self) {
+        let (Dialback::Claim { pair, .. }
+        | Dialback::ClaimAnswer { pair, .. }
+        | Dialback::Verify { pair, .. }
+        | Dialback::VerifyAnswer { pair, .. }) = self;
+        *pair = pair.with_a_labels();
+    }
+
     pub fn write(&self, out: &mut Vec<u8>) {
         let (name, pair, id, key, verdict) = match self {
             Dialback::Claim { pair, key } => ("result", pair, None, key.as_str(), None),

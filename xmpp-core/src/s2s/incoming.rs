@@ -34,6 +34,8 @@ pub struct Incoming {
     pub id: String,
     /// The other server takes stanzas on this stream, too (XEP-0288).
     pub is_bidi: bool,
+    /// The other server spells its internationalized domain in A-labels, and may know it by no other name.
+    pub uses_a_labels: bool,
 }
 
 #[derive(Clone)]
@@ -72,6 +74,7 @@ impl Incoming {
             certified: None,
             id: String::new(),
             is_bidi: false,
+            uses_a_labels: false,
         }
     }
 
@@ -117,7 +120,11 @@ impl Incoming {
             ));
         }
         self.id = host.stream_id();
-        write_header(Some(&ours), theirs.as_ref(), Some(&self.id), out);
+        if let Some((from, theirs)) = header.from.as_deref().zip(theirs.as_ref()) {
+            self.uses_a_labels = from.is_ascii() && !theirs.as_str().is_ascii();
+        }
+        let respelled = theirs.as_ref().filter(|_| self.uses_a_labels).map(Jid::with_a_labels);
+        write_header(Some(&ours), respelled.as_ref().or(theirs.as_ref()), Some(&self.id), out);
         if !self.is_encrypted {
             features::write(&features::tls_only(), out);
             self.expects = Expect::StartTls { ours };

@@ -34,6 +34,11 @@ impl Pair {
     pub fn new(ours: &str, theirs: &str) -> Option<Pair> {
         Some(Pair { ours: domain(ours)?, theirs: domain(theirs)? })
     }
+
+    /// The pair as it is written to a server that knows its own domain only in A-labels. See [`Jid::with_a_labels`].
+    pub fn with_a_labels(&self) -> Pair {
+        Pair { ours: self.ours.clone(), theirs: self.theirs.with_a_labels() }
+    }
 }
 
 impl Proof {

@@ -16,6 +16,8 @@ use crate::{Element, Frame, StreamCondition, StreamError, ns};
 
 pub struct Outgoing {
     pair: Pair,
+    /// The spelling of `pair` on this stream.
+    written: Pair,
     purpose: Purpose,
     expects: Expect,
     is_encrypted: bool,
@@ -78,6 +80,7 @@ impl Outgoing {
     pub fn new(pair: Pair, purpose: Purpose, is_encrypted: bool) -> Outgoing {
         let (id, features) = Default::default();
         Outgoing {
+            written: pair.clone(),
             pair,
             purpose,
             expects: Expect::Header,
@@ -88,10 +91,15 @@ impl Outgoing {
         }
     }
 
+    /// Addresses the other server by the A-labels of its domain.
+    pub fn use_a_labels(&mut self) {
+        self.written = self.pair.with_a_labels();
+    }
+
     /// Writes the stream header: at first, and at each restart.
     pub fn open(&mut self, out: &mut Vec<u8>) {
         self.expects = Expect::Header;
-        write_header(Some(&self.pair.ours), Some(&self.pair.theirs), None, out);
+        write_header(Some(&self.written.ours), Some(&self.written.theirs), None, out);
     }
 
     pub fn handle_frame(&mut self, frame: Frame, out: &mut Vec<u8>) -> Result<Step, Failure> {
@@ -160,7 +168,7 @@ impl Outgoing {
         }
         self.features = features;
         self.expects = Expect::Dialback;
-        let pair = self.pair.clone();
+        let pair = self.written.clone();
         match &self.purpose {
             Purpose::Verify { id, key } => {
                 Dialback::Verify { pair, id: id.clone(), key: key.clone() }.write(out)
@@ -175,7 +183,7 @@ impl Outgoing {
                     auth.text(&STANDARD.encode(pair.ours.as_str())).write(ns::SERVER, out);
                     self.expects = Expect::Sasl;
                 } else {
-                    Dialback::Claim { key: secret.key(&pair, &self.id), pair }.write(out);
+                    Dialback::Claim { key: secret.key(&self.pair, &self.id), pair }.write(out);
                 }
             }
         }
