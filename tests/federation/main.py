@@ -11,6 +11,7 @@ import traceback
 import lab
 import load
 from checks import ALL, bad_servers, components, domains, outages, peers, pubsub, rooms, routes  # noqa: F401
+from checks import addresses, pem_files, trust  # noqa: F401
 from checks import apps, browsers, directories, logins, push, services, web  # noqa: F401
 
 AT_A_TIME = 4

@@ -133,8 +133,8 @@ async def meerkats(count, settings="", **certificate):
 
 
 class Prosody(Server):
-    def __init__(self, strict=True, tls="tlsv1_3", modules='"mam", "s2s_bidi"'):
-        super().__init__(self_signed=not strict)
+    def __init__(self, strict=True, tls="tlsv1_3", modules='"mam", "s2s_bidi"', domain=None):
+        super().__init__(domain, self_signed=not strict)
         self.command = ["prosody", "--config", self.folder / "prosody.cfg.lua", "-F"]
         self.command[2].write_text(f"""
 run_as_root = true
