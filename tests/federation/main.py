@@ -13,6 +13,8 @@ import load
 from checks import ALL, bad_servers, components, domains, outages, peers, pubsub, rooms, routes  # noqa: F401
 from checks import addresses, pem_files, trust  # noqa: F401
 from checks import apps, browsers, directories, logins, push, services, web  # noqa: F401
+from checks import apps, browsers, directories, logins, push, real_apps, services, web  # noqa: F401
+from checks.replays import conversations, dino, gajim, monal, siskin, slidge  # noqa: F401
 
 AT_A_TIME = 4
 SECONDS_EACH = 300

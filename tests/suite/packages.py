@@ -24,7 +24,7 @@ OF_PARTS = {
 OF_LONG_PARTS = {
     "packaging": ["debhelper", "lintian", "debootstrap", "gdb"],
     "federation": ["postgresql-15", "iptables", "biboumi", "ngircd", "ldnsutils", "slapd", "coturn", "nginx-light", "chromium",
-                   "firefox-esr"],
+                   "firefox-esr", "libmagic1", "dino-im", "xvfb", "xdotool", "dbus-daemon", "libglib2.0-bin"],
 }
 # Where there are newer ones from elsewhere, Debian's would take their place.
 PROGRAMS = {

@@ -1,0 +1,1 @@
+"""Scripted and real apps, and the services that their vendors run."""

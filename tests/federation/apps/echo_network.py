@@ -1,0 +1,39 @@
+"""A legacy module for the real Slidge: a network with one contact, who repeats each message and sends a file on request."""
+from slidge import BaseGateway, BaseSession, LegacyContact, LegacyRoster
+from slidge.util.types import LegacyAttachment
+
+
+class Gateway(BaseGateway):
+    COMPONENT_NAME = "Echo"
+
+    async def validate(self, user_jid, registration_form):
+        return registration_form
+
+
+class Session(BaseSession):
+    async def login(self):
+        return "Connected"
+
+    async def logout(self):
+        pass
+
+    async def on_presence(self, resource, show, status, resources, merged_resource):
+        if status:
+            (await self.contacts.by_legacy_id("echo")).send_text(f"Your status: {status}")
+
+
+class Roster(LegacyRoster):
+    async def fill(self):
+        yield await self.by_legacy_id("echo")
+
+
+class Contact(LegacyContact):
+    async def update_info(self):
+        self.name, self.is_friend = "Echo", True
+        self.online()
+
+    async def on_message(self, message):
+        if message.body == "file":
+            await self.send_file(LegacyAttachment(data=b"a letter", name="letter.txt", content_type="text/plain"))
+        else:
+            self.send_text(f"Echo: {message.body}")
