@@ -149,6 +149,16 @@ impl Task {
         socket.close();
     }
 
+    /// Writes why the stream ends, without waiting.
+    pub(super) fn write_stream_error(&self, socket: &Socket, end: End) {
+        // See `last_words` for a commit in doubt.
+        let error = stream_error(end, self.session.end_reason()).filter(|_| end != End::InDoubt);
+        if let Some(error) = error {
+            self.router.metrics.stream_error(&error);
+            let _ = socket.try_write(&error.to_xml());
+        }
+    }
+
     /// Everything that was given to the session and that its client did not take, in order.
     fn left(&mut self) -> Vec<Arc<Delivery>> {
         let mut left = Vec::new();

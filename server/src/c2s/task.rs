@@ -271,6 +271,17 @@ impl Task {
         let Some(connection) = &self.connection else { return };
         let (socket, generation) = (connection.socket.clone(), connection.generation);
         let written = self.wait_and_write(&socket, generation, &mut batch).await;
+        // A BOSH write is complete even while it is unconfirmed, so the client can still be told why its stream ends.
+        if !written && matches!(*socket, Socket::Bosh(_)) {
+            match self.session.ended() {
+                Some(end) => self.write_stream_error(&socket, end),
+                // The signal closes the connection with its own stream error.
+                None if batch.messages.is_empty() && self.session.control.replaces_connection(generation) => {
+                    return;
+                }
+                None => {}
+            }
+        }
         self.sent(batch, written);
     }
 
@@ -391,7 +402,8 @@ impl Task {
                     let gone = self.session.ended().is_some() || self.session.control.replaces_connection(generation);
                     if gone { return false }
                 }
-                _ = tokio::time::sleep_until(stalled) => {
+                // BOSH has its own limit, `inactivity_seconds`, which closes the socket.
+                _ = tokio::time::sleep_until(stalled), if !matches!(socket, Socket::Bosh(_)) => {
                     self.router.metrics.refused(Bound::WriteTimeoutSeconds);
                     return false;
                 }

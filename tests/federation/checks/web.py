@@ -194,9 +194,38 @@ async def a_bosh_request_to_repeat_gets_status_503():
 
 
 @short
+async def a_replaced_bosh_session_is_told_why():
+    """The session is replaced between two requests, while its last answer is unconfirmed."""
+    server = await Meerkat().start()
+    friend = await client(server)
+    async with http() as session:
+        first = await Bosh(session, [server]).log_in(friend)
+        await first.ask(alone("<presence />"), "<presence")
+        second = await Bosh(session, [server]).log_in(friend)
+        has(await first.post(), "remote-stream-error", "<conflict")
+        id = attribute("id", await second.ask(f"<enable {SM} resume='true'/>", "<enabled"))
+        third = await Bosh(session, [server]).authenticate(friend)
+        await third.ask(f"<resume {SM} previd='{id}' h='0'/>", "<resumed")
+        has(await second.post(), "remote-stream-error", "<conflict")
+
+
+@short
 async def empty_bosh_requests_are_keepalives():
     server = await Meerkat("c2s.ping_after_seconds = 3").start()
     async with http() as session:
         page = await Bosh(session, [server]).log_in(await client(server), wait=1)
         for _ in range(6):
             assert "<iq" not in (answer := await page.post()) and "terminate" not in answer, answer
+
+
+@long
+async def a_hidden_tab_keeps_its_bosh_session():
+    """Chrome runs the timers of a hidden tab once a minute."""
+    server = await Meerkat().start()
+    friend = await client(server)
+    async with http() as session:
+        page = await Bosh(session, [server]).log_in(friend)
+        await page.ask(alone("<presence />"), "<presence")
+        await asyncio.sleep(65)
+        friend.send(chat(f"{friend.jid}/page", "still here"))
+        await page.ask("", "still here")
