@@ -416,8 +416,8 @@ fn covers(entry: &Jid, jid: &Jid) -> bool {
     entry.domain() == jid.domain()
         && match (entry.local(), entry.resource()) {
             (None, None) => true,
-            (Some(_), None) => entry.local() == jid.local(),
-            (_, Some(_)) => entry == jid,
+            (Some(_), None) => entry.is_alike_bare(jid),
+            (_, Some(_)) => entry.is_alike(jid),
         }
 }
 

@@ -237,7 +237,7 @@ impl Directory {
     }
 
     fn check_address(&self, jid: &BareJid) -> Done {
-        if jid.local().is_none() {
+        if jid.local().is_none() || !jid.is_strict() {
             return Err(DirectoryError::NoAddress(jid.to_string()));
         }
         served(&*self.router()?, jid.domain())

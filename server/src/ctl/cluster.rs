@@ -14,6 +14,7 @@ use super::json::{self, Path};
 use crate::admin::cluster::Certificate;
 use crate::admin::protocol::{Code, Refusal};
 use crate::config::NodeName;
+use crate::tls::pem::{self, PemContent};
 
 /// Makes NODE's certificate, and the authority before it where the folder has none.
 pub fn certificate(
@@ -41,7 +42,10 @@ fn make(Certificate { node, folder, days }: &Certificate) -> Result<Vec<String>,
     let file = |name: &str| folder.join(name);
     let mut lines = Vec::new();
     let authority = match (file("ca.crt").exists(), file("ca.key").exists()) {
-        (true, true) => Pair { certificate: read(&file("ca.crt"))?, key: read(&file("ca.key"))? },
+        (true, true) => Pair {
+            certificate: read(&file("ca.crt"), PemContent::Certificates)?,
+            key: read(&file("ca.key"), PemContent::PrivateKey)?,
+        },
         (false, false) => {
             let made = make_authority(now, valid).map_err(|error| error.to_string())?;
             write(&file("ca.key"), &made.key, 0o600)?;
@@ -72,8 +76,8 @@ fn make(Certificate { node, folder, days }: &Certificate) -> Result<Vec<String>,
     Ok(lines)
 }
 
-fn read(file: &FilePath) -> Result<String, String> {
-    std::fs::read_to_string(file).map_err(|error| format!("{}: {error}", file.display()))
+fn read(file: &FilePath, content: PemContent) -> Result<String, String> {
+    pem::read_clean(file, content).map_err(|fault| format!("{} {fault}", file.display()))
 }
 
 /// What is there already is never written over.

@@ -74,7 +74,7 @@ impl Directory {
 
     /// Gives an address a row if its directory knows it.
     pub async fn look_up(&self, jid: &BareJid) -> Done {
-        let Some(external) = self.external(jid.domain()) else { return Ok(()) };
+        let Some(external) = self.external(jid.domain()).filter(|_| jid.is_strict()) else { return Ok(()) };
         if external.unknown.lock().get(jid).is_some_and(|asked| asked.elapsed() < UNKNOWN.1) {
             return Ok(());
         }

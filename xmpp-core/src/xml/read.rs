@@ -114,7 +114,7 @@ fn stanza(
     limits: Limits,
     scratch: &mut Vec<u8>,
 ) -> Result<Frame, StreamError> {
-    let (mut stanza, mut fault) = envelope(kind, &tokens.attributes);
+    let (mut stanza, mut fault) = envelope(kind, &tokens.attributes, &limits);
     if !start.empty {
         stanza.payload = Canonical::new(start.namespace, scratch, limits.stanza_bytes).write(tokens)?;
     }
@@ -135,7 +135,7 @@ fn stanza(
 }
 
 /// The header of a stanza. Attributes that RFC 6120 section 8.1 does not know have no meaning and stay here.
-fn envelope(kind: Kind, attributes: &SmallVec<[Attribute; 8]>) -> (Stanza, Option<Fault>) {
+fn envelope(kind: Kind, attributes: &SmallVec<[Attribute; 8]>, limits: &Limits) -> (Stanza, Option<Fault>) {
     let mut stanza = Stanza::new(kind, Type::None);
     let (mut from_is_bad, mut to_is_bad, mut type_is_bad) = (false, false, kind == Kind::Iq);
     for attribute in attributes {
@@ -143,10 +143,10 @@ fn envelope(kind: Kind, attributes: &SmallVec<[Attribute; 8]>) -> (Stanza, Optio
         if attribute.is_lang() {
             stanza.lang = Some(value.into());
         } else if attribute.is("from") {
-            stanza.from = Jid::parse(value).ok();
+            stanza.from = Jid::parse(value).ok().or_else(|| stored_address(value, limits));
             from_is_bad = stanza.from.is_none();
         } else if attribute.is("to") {
-            stanza.to = Jid::parse(value).ok();
+            stanza.to = Jid::parse(value).ok().or_else(|| stored_address(value, limits));
             to_is_bad = stanza.to.is_none();
         } else if attribute.is("id") {
             stanza.id = Some(value.into());
@@ -167,6 +167,12 @@ fn envelope(kind: Kind, attributes: &SmallVec<[Attribute; 8]>) -> (Stanza, Optio
         (kind == Kind::Iq && stanza.id.is_none(), Fault::Id),
     ];
     (stanza, faults.into_iter().find(|(bad, _)| *bad).map(|(_, fault)| fault))
+}
+
+/// A stored stanza stays readable while [`LegacyAddresses`](crate::jid::LegacyAddresses) restricts input.
+#[cold]
+fn stored_address(text: &str, limits: &Limits) -> Option<Jid> {
+    (*limits == Limits::TRUSTED).then(|| Jid::parse_stored(text).ok())?
 }
 
 fn kind_of(name: &str) -> Option<Kind> {

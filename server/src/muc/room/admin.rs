@@ -212,7 +212,16 @@ impl Room {
             changes.iter().map(|(jid, _)| (jid.as_str(), Vec::new())).collect();
         for (key, occupant) in &self.occupants {
             let jid = &occupant.newest().0.jid;
-            let name = if concerned.contains_key(jid.bare_str()) { jid.bare_str() } else { jid.domain() };
+            let name = match jid.bare_str() {
+                name if concerned.contains_key(name) => name,
+                name if name.is_ascii() => jid.domain(),
+                _ => {
+                    let banned = changes.iter().find(|(changed, member)| {
+                        member.affiliation == Affiliation::Outcast && changed.is_alike(&jid.bare())
+                    });
+                    banned.map_or(jid.domain(), |(banned, _)| banned.as_str())
+                }
+            };
             concerned.get_mut(name).into_iter().for_each(|keys| keys.push(key.clone()));
         }
         for (jid, member) in &changes {

@@ -262,7 +262,15 @@ impl Room {
             of(&BareJid::new(None, account.domain()).ok()?)
                 .filter(|found| *found <= Affiliation::Member && !is_light(&self.jid))
         };
-        of(account).or_else(of_domain).unwrap_or(Affiliation::None)
+        // A localpart that PRECIS rejects is not normalised, so a ban covers its other spellings. It is never ASCII.
+        let is_banned = || {
+            !account.as_str().is_ascii()
+                && self.with_affiliation(Affiliation::Outcast).any(|(banned, _)| banned.is_alike(account))
+        };
+        of(account)
+            .or_else(|| is_banned().then_some(Affiliation::Outcast))
+            .or_else(of_domain)
+            .unwrap_or(Affiliation::None)
     }
 
     fn with_affiliation(&self, affiliation: Affiliation) -> impl Iterator<Item = (&BareJid, &Member)> {

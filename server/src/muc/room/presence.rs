@@ -166,8 +166,10 @@ impl Room {
                     | ResourceConstraint
             )
         };
-        if actor.occupant.is_some() && (stanza.kind == Kind::Presence || stanza.error().is_some_and(is_gone))
-        {
+        // The guest's server rejects one stanza, usually for the nick of its sender. The guest is still there.
+        let is_rejected = |error: StanzaError| matches!(error.condition, BadRequest | JidMalformed);
+        let is_presence_lost = stanza.kind == Kind::Presence && !stanza.error().is_some_and(is_rejected);
+        if actor.occupant.is_some() && (is_presence_lost || stanza.error().is_some_and(is_gone)) {
             self.unseat(&actor.jid, None, Note::with_code(333));
         }
     }

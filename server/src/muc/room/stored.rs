@@ -115,6 +115,11 @@ impl Room {
     ) -> Result<(), StanzaError> {
         self.check_majority()?;
         self.check_count(&members)?;
+        if !self.jid.is_strict() {
+            return Err(
+                StanzaError::jid_malformed().with_text("the room's name has a character that is not allowed")
+            );
+        }
         let store = self.router.store.clone();
         let alike = BareJid::new(self.jid.local().map(nick::key).as_deref(), self.jid.domain());
         if let Some(alike) = alike.ok().filter(|alike| *alike != self.jid)

@@ -111,7 +111,7 @@ impl Claims {
         let name = identifier(&claims[&settings.claim]).ok_or(Rejection::NoAccount)?;
         let account =
             if name.contains('@') { BareJid::parse(&name) } else { BareJid::new(Some(&name), domain) };
-        let account = account.map_err(|_| Rejection::NoAccount)?;
+        let account = account.ok().filter(BareJid::is_strict).ok_or(Rejection::NoAccount)?;
         if account.domain() != domain {
             return Err(Rejection::OtherDomain);
         }

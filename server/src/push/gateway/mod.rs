@@ -12,7 +12,6 @@ use std::time::Duration;
 use hyper::StatusCode;
 use hyper::http::request;
 use rustls_pki_types::PrivatePkcs8KeyDer;
-use rustls_pki_types::pem::PemObject;
 use tokio::sync::Semaphore;
 
 use super::news::Priority;
@@ -172,5 +171,8 @@ fn from_file<T>(key: &str, file: &Path, read: impl FnOnce(&str) -> Result<T, Str
 }
 
 fn pkcs8(pem: &str) -> Result<PrivatePkcs8KeyDer<'static>, String> {
-    PrivatePkcs8KeyDer::from_pem_slice(pem.as_bytes()).map_err(|_| "it has no PRIVATE KEY in PEM".to_owned())
+    match crate::tls::pem::private_key(pem.as_bytes()).map_err(|fault| format!("it {fault}"))? {
+        rustls_pki_types::PrivateKeyDer::Pkcs8(key) => Ok(key),
+        _ => Err("its key is not PKCS #8; convert it with `openssl pkcs8 -topk8 -nocrypt`".to_owned()),
+    }
 }
