@@ -6,6 +6,7 @@ import re
 import lab
 from checks import long, short
 from checks.peers import INFO, join
+from checks.web import http, slot_request, upload
 from clients import Correspondent, client, component
 from servers import Meerkat, meerkats
 from wire import Wire, chat, header
@@ -125,6 +126,68 @@ async def a_filter_delegates_only_requests_with_its_attribute():
     await juliet.ask(None, "<query xmlns='urn:xmpp:mam:2'/>", "<fin", type="set")
     juliet.send("<iq type='set' id='news'><query xmlns='urn:xmpp:mam:2' node='news'/></iq>")
     await gate.expect("<forwarded", "node='news'")
+
+
+@short
+async def a_gateway_sets_the_subscriptions_of_its_own_contacts():
+    server = await Meerkat(GATE + 'privileges = { roster = "both" }').start()
+    juliet, gate = await client(server), await component(server)
+    contact = f"123@{gate.jid}"
+
+    async def put(jid, subscription, outcome="type='result'"):
+        item = f"<item jid='{jid}' name='Paris' subscription='{subscription}'><group>Slidge</group></item>"
+        await gate.ask(juliet.jid, f"<query xmlns='jabber:iq:roster'>{item}</query>", outcome, type="set")
+
+    for jid in (gate.jid, contact):
+        await put(jid, "both")
+        await juliet.expect("type='set'", f"jid='{jid}'", "subscription='both'", "Slidge")
+        await gate.expect("<presence", f"from='{juliet.full}'", f"to='{jid}'")
+    juliet.send("<presence><status>later</status></presence>")
+    await gate.expect("<presence", "later", f"to='{contact}'")
+    await put(contact, "none")
+    await juliet.expect("type='set'", contact, "subscription='none'")
+    await gate.expect("type='unavailable'", f"to='{contact}'")
+    await put(contact, "sometimes", "bad-request")
+    for stranger in (f"tybalt@{server.domain}", "tybalt@far.example"):
+        await put(stranger, "both")
+        await juliet.expect("type='set'", stranger, "subscription='none'")
+    own = f"<item jid='456@{gate.jid}' subscription='both'/>"
+    await juliet.ask(None, f"<query xmlns='jabber:iq:roster'>{own}</query>", type="set")
+    await juliet.expect("type='set'", "456@", "subscription='none'")
+
+
+@short
+async def subscriptions_and_retractions_of_a_component_arrive_whole():
+    server = await Meerkat(GATE).start()
+    juliet, gate = await client(server), await component(server)
+    contact = f"123@{gate.jid}"
+    for asker, asked, from_, to in ((juliet, gate, juliet.jid, contact), (gate, juliet, contact, juliet.jid)):
+        asker.send(f"<presence type='subscribe' from='{from_}' to='{to}'/>")
+        await asked.expect("type='subscribe'")
+        asked.send(f"<presence type='subscribed' id='s1' from='{to}' to='{from_}'><status>welcome</status></presence>")
+        await asker.expect("type='subscribed'", "id='s1'", "welcome")
+    retract = "<message type='chat' from='{}' to='{}'><retract xmlns='urn:xmpp:message-retract:1' id='{}'/></message>".format
+    gate.send(chat(juliet.jid, "villain", contact, "m1") + retract(contact, juliet.jid, "m1")
+              + chat(juliet.jid, "stays", contact, "m2") + retract(f"456@{gate.jid}", juliet.jid, "m2"))
+    await juliet.expect("<retract", "456@")
+    await juliet.ask(None, "<query xmlns='urn:xmpp:mam:2'/>", "<fin", type="set")
+    assert juliet.find("<result", "<retracted") and juliet.find("<result", "stays") and not juliet.find("<result", "villain")
+
+
+@short
+async def a_component_uploads_within_its_quota():
+    server = await Meerkat(GATE + "upload_files_per_day = 2\nupload_bytes_per_day = 10\nprivileges = { upload = true }").start()
+    gate, service = await component(server), f"upload.{server.domain}"
+    async with http() as session:
+        url = await upload(session, await gate.ask(service, slot_request(2), "<slot"))
+        assert await (await session.get(url)).read() == b"QR"
+    await gate.ask(service, slot_request(9), "resource-constraint")
+    await gate.ask(service, slot_request(1), "<slot")
+    await gate.ask(service, slot_request(1), "resource-constraint")
+    gate.send(f"<iq type='get' id='stranger' from='123@{gate.jid}' to='{service}'>{slot_request(1)}</iq>")
+    await gate.expect("id='stranger'", "forbidden")
+    other = await Meerkat(GATE).start()
+    await (await component(other)).ask(f"upload.{other.domain}", slot_request(1), "forbidden", "privileges.upload")
 
 
 @long
