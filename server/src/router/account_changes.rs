@@ -226,10 +226,15 @@ impl Router {
         sent: Option<&[u8]>,
     ) {
         let is_remote = !self.is_served(to.domain());
+        let Some(stanza) = subscription_stanza(from, to, verb, sent) else { return };
+        if !is_remote && verb == Verb::Subscribe {
+            for (_, hook) in &self.modules().delivered {
+                hook.on_unattended(&stanza, None, std::slice::from_ref(to), self);
+            }
+        }
         if !is_remote && self.cluster.find(to).is_empty() {
             return;
         }
-        let Some(stanza) = subscription_stanza(from, to, verb, sent) else { return };
         let own = self.accounts.find(from).get().await.ok().flatten();
         if own.as_deref().is_some_and(|own| own.blocks(&to.jid())) {
             return;
