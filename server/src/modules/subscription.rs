@@ -7,6 +7,7 @@ use arc_swap::ArcSwap;
 use bytes::Bytes;
 use xmpp_core::{BareJid, Element, Kind, Stanza, StanzaError, Type, ns};
 
+use crate::accounts::privacy::Traffic;
 use crate::config::Config;
 use crate::invites::Invites;
 use crate::module_registry::{Module, RegistryBuilder};
@@ -141,7 +142,10 @@ async fn give_requests(session: &Session, router: &Router) {
     };
     let info = session.info.load_full();
     for (from, request) in requests {
-        if info.as_deref().is_some_and(|info| info.blocks(&from.jid())) {
+        if info
+            .as_deref()
+            .is_some_and(|info| info.denies(session.jid.resource(), Traffic::Other, &from.jid()))
+        {
             continue;
         }
         match Stanza::read(&request) {

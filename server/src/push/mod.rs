@@ -27,6 +27,7 @@ use tokio::sync::Semaphore;
 use xmpp_core::{BareJid, Jid, Stanza, Type, ns};
 
 use crate::accounts::AccountInfo;
+use crate::accounts::privacy::Traffic;
 use crate::config::Config;
 use crate::router::Router;
 use crate::router::hooks::Delivered;
@@ -193,7 +194,8 @@ impl Push {
     ) {
         // A local room has notified the member that it forwards a mention to.
         let is_repeated = news.topic == Topic::ForwardedMention && router.has_rooms_at(news.from.domain());
-        if news.from.bare() != account.jid && !account.blocks(&news.from) && !account.banned && !is_repeated {
+        let is_denied = account.denies(None, Traffic::Message, &news.from);
+        if news.from.bare() != account.jid && !is_denied && !account.banned && !is_repeated {
             due::add(self, &account.jid, device.registration, news.clone(), given, router);
         }
     }

@@ -19,6 +19,7 @@ use super::due::Unacknowledged;
 use super::news::{EXCERPTS, News, Priority, Topic, least_important};
 use super::{Push, session_of};
 use crate::accounts::AccountInfo;
+use crate::accounts::privacy::Traffic;
 use crate::router::Router;
 use crate::router::hooks::{RoomMembers, RoomMessage, RoomReader};
 use crate::session::{Delivery, Session};
@@ -163,7 +164,11 @@ impl Push {
         let read = own.map_or(0, |own| own + 1);
         let (at, newest) = deliveries.iter().enumerate().skip(read).rfind(|(_, delivery)| {
             is_notable(delivery)
-                && delivery.stanza.from.as_ref().is_some_and(|from| !reader.account.blocks(from))
+                && delivery
+                    .stanza
+                    .from
+                    .as_ref()
+                    .is_some_and(|from| !reader.account.denies(None, Traffic::Message, from))
         })?;
         let given = session.is_connected().then(|| own_copy(newest));
         let mut rounds = self.rooms.occupants.lock();
@@ -350,7 +355,8 @@ impl Round {
     /// These messages as one, without those of blocked senders.
     fn news(&self, unread: &std::ops::Range<u64>, account: &AccountInfo) -> Option<News> {
         let kept = self.messages.iter().filter(|(number, _)| unread.contains(number)).map(|(_, news)| news);
-        let (blocked, allowed): (Vec<&News>, Vec<&News>) = kept.partition(|news| account.blocks(&news.from));
+        let (blocked, allowed): (Vec<&News>, Vec<&News>) =
+            kept.partition(|news| account.denies(None, Traffic::Message, &news.from));
         let (oldest, newest) = (*allowed.first()?, *allowed.last()?);
         Some(News {
             excerpts: allowed.iter().flat_map(|news| news.excerpts.iter().cloned()).collect(),

@@ -211,15 +211,13 @@ impl Follower {
         if session.control.is_hibernating() {
             return 0;
         }
-        match session.info.load().as_deref().filter(|account| !account.blocked.is_empty()) {
-            None => session.offer(deliveries),
-            Some(account) => {
-                let is_blocked = |delivery: &Delivery| {
-                    delivery.stanza.from.as_ref().is_some_and(|from| account.blocks(from))
-                };
-                deliveries.chunks(1).take_while(|one| is_blocked(&one[0]) || session.offer(one) == 1).count()
-            }
+        if session.info.load().as_deref().is_none_or(|account| account.blocked.is_empty()) {
+            return session.offer(deliveries);
         }
+        deliveries
+            .chunks(1)
+            .take_while(|one| session.denies(&one[0].stanza) || session.offer(one) == 1)
+            .count()
     }
 
     fn offer_to_guest(&self, deliveries: &[Arc<Delivery>], router: &Router) -> usize {
