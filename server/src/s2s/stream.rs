@@ -12,7 +12,7 @@ use xmpp_core::s2s::incoming::{Incoming, Step};
 use xmpp_core::s2s::{Pair, Proof, find_pair};
 use xmpp_core::sm::{self, Enabled};
 use xmpp_core::xml::Fault;
-use xmpp_core::{Condition, Element, Frame, Malformed, Stanza, StreamCondition, StreamError, ns};
+use xmpp_core::{Condition, Element, Frame, Jid, Malformed, Stanza, StreamCondition, StreamError, ns};
 
 use super::S2s;
 use super::connect::{Connected, Ground, Security};
@@ -203,14 +203,18 @@ impl Stream {
             }
             Fault::To => {
                 let theirs = stanza.from.as_ref().map(|from| from.domain());
-                let mut pairs = self.pairs.iter().map(|(known, _)| &known.pair);
-                stanza.to =
-                    pairs.find(|pair| Some(pair.theirs.as_str()) == theirs).map(|pair| pair.ours.clone());
+                let pairs = self.pairs.iter().map(|(known, _)| &known.pair);
+                let mut ours =
+                    pairs.filter(|pair| Some(pair.theirs.as_str()) == theirs).map(|pair| &pair.ours);
+                // If only the resource is invalid, the error comes from the addressed bare JID.
+                let is_ours = |to: &Jid| ours.clone().any(|domain| domain.as_str() == to.domain());
+                let addressed = stanza.to.clone().filter(is_ours);
+                stanza.to = addressed.or_else(|| ours.next().cloned());
             }
             _ => {}
         }
         self.pair_of(&stanza)?;
-        self.exchange.refuse(&stanza, condition);
+        self.exchange.refuse_malformed(&Malformed { stanza, condition, fault });
         Ok(())
     }
 

@@ -12,7 +12,9 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::time::{Instant, Sleep, timeout};
-use xmpp_core::{Condition, Element, Frame, Jid, Stanza, StanzaError, StreamCondition, StreamError, ns, sm};
+use xmpp_core::{
+    Condition, Element, Frame, Jid, Malformed, Stanza, StanzaError, StreamCondition, StreamError, ns, sm,
+};
 
 use super::bucket::Bucket;
 use super::buffers::READ_BYTES;
@@ -137,7 +139,16 @@ impl Exchange {
 
     /// Answers a stanza that cannot be routed. The stream goes on, for it carries those of others too.
     pub fn refuse(&mut self, stanza: &Stanza, condition: Condition) {
-        let Some(reply) = stanza.error_reply(&StanzaError::new(condition)) else { return self.discard() };
+        self.answer_with_error(stanza.error_reply(&StanzaError::new(condition)), condition);
+    }
+
+    /// As `refuse`, with a text that names the fault.
+    pub fn refuse_malformed(&mut self, malformed: &Malformed) {
+        self.answer_with_error(malformed.error_reply(), malformed.condition);
+    }
+
+    fn answer_with_error(&mut self, reply: Option<Stanza>, condition: Condition) {
+        let Some(reply) = reply else { return self.discard() };
         self.inbound.skip();
         self.router.metrics.stanza_error(condition);
         self.router.answer_remote(self.inbound.instance.as_ref(), reply);
