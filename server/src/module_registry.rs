@@ -7,16 +7,9 @@ use xmpp_core::{Element, ns};
 
 use crate::commands::Commands;
 use crate::router::hooks::{
-    AnswerIq, OnAccountRemoval, OnDelivered, OnOffline, OnPubsub, OnReceived, OnRemote, OnRooms, OnSent,
-    OnSession, RegisterAccount,
+    AnswerIq, OnAccountRemoval, OnAvatar, OnDelivered, OnOffline, OnPubsub, OnReceived, OnRemote, OnRooms,
+    OnSent, OnSession, RegisterAccount,
 };
-use crate::session::Session;
-
-/// PEP reports avatar changes to the modules that show a session's presence outside the roster.
-pub trait OnAvatar: Send + Sync {
-    /// Called for each local session of the account. `None`: the account has no avatar that everybody may read.
-    fn on_avatar_change(&self, session: &Session, hash: Option<&str>);
-}
 
 /// The askers whom a handler answers, and about whom.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -249,6 +249,7 @@ settings! {
         /// How long the client may take to answer that.
         new ping_timeout_seconds: u32 = 30, in 1..=3_600;
         /// How long a client may take none of what is written to it before its connection counts as broken.
+        /// BOSH uses modules.bosh.inactivity_seconds instead.
         new write_timeout_seconds: u32 = 60, in 1..=3_600;
         /// What a new session does that wants the resource of another: "replace" it, be "refuse"d, or be
         /// "rename"d.

@@ -10,9 +10,8 @@ use xmpp_core::{BareJid, Stanza};
 use super::occupant::Seat;
 use super::replica::{Carried, Event, Replica};
 use super::{Rooms, is_light};
-use crate::module_registry::OnAvatar;
 use crate::router::Router;
-use crate::router::hooks::{Answer, OnSession};
+use crate::router::hooks::{Answer, OnAvatar, OnSession};
 use crate::session::Session;
 
 /// A session takes so much about its rooms to its next node. It is put out of those that do not fit.

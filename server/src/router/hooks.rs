@@ -392,6 +392,12 @@ pub trait OnPubsub: Send + Sync {
     fn on_presence_granted(&self, account: &BareJid, viewer: &BareJid, router: &Arc<Router>);
 }
 
+/// PEP reports avatar changes to the modules that show a session's presence outside the roster.
+pub trait OnAvatar: Send + Sync {
+    /// Called for each local session of the account. `None`: the account has no avatar that everybody may read.
+    fn on_avatar_change(&self, session: &Session, hash: Option<&str>);
+}
+
 /// The next account of a name is to inherit nothing that is kept outside the last one's rows.
 pub trait OnAccountRemoval: Send + Sync {
     /// The account stays if this fails.

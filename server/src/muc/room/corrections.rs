@@ -9,12 +9,12 @@ use ahash::HashSet;
 use xmpp_core::{Element, StanzaError, ns};
 
 use super::Room;
+use crate::archive::reference::CORRECTION;
 use crate::muc::log::{Mark, Message};
 use crate::muc::store_away;
 use crate::storage::archive::{End, Filter};
 use crate::storage::{MessageId, RemoteJidHash};
 
-const CORRECTION: &str = "urn:xmpp:message-correct:0";
 /// The sender's messages that are read at a time.
 const PAGE: usize = 200;
 /// Pages that are read in each direction. The room decides nothing else meanwhile.
