@@ -81,15 +81,11 @@ impl Room {
         let remembered =
             self.applicants.iter().rfind(|(wanted, _)| *wanted == nick).map(|(_, account)| account.clone());
         let account = form.read("muc#jid", |jid| BareJid::parse(jid).ok())?.or(remembered);
+        let account = account
+            .ok_or_else(|| StanzaError::item_not_found().with_text("nobody has asked for that nick"))?;
+        self.reserve(actor, account, nick.clone(), None).await?;
         self.applicants.retain(|(wanted, _)| *wanted != nick);
-        self.reserve(
-            actor,
-            account
-                .ok_or_else(|| StanzaError::item_not_found().with_text("nobody has asked for that nick"))?,
-            nick,
-            None,
-        )
-        .await
+        Ok(())
     }
 
     /// Siskin unregisters to turn its switch off, which must not cost the user a private group or a rank.
