@@ -183,7 +183,8 @@ struct State {
     transfer: Option<Box<Transfer>>,
     end: Option<End>,
     /// Why, in an operator's words.
-    end_reason: Option<Box<str>>,
+    #[allow(clippy::box_collection, reason = "a thin pointer in every session")]
+    end_reason: Option<Box<String>>,
 }
 
 /// The presence a session broadcast last.
@@ -412,7 +413,7 @@ impl Session {
         {
             let mut state = self.state.lock();
             if state.end.is_none() {
-                state.end_reason = reason.map(Box::from);
+                state.end_reason = reason.map(|reason| Box::new(reason.to_owned()));
             }
         }
         self.end(End::Kicked)
@@ -428,7 +429,7 @@ impl Session {
 
     /// The reason that `kick` was given.
     pub fn end_reason(&self) -> Option<String> {
-        self.state.lock().end_reason.as_deref().map(str::to_owned)
+        self.state.lock().end_reason.as_deref().cloned()
     }
 
     pub fn ended(&self) -> Option<End> {
