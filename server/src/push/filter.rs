@@ -5,7 +5,7 @@ use xmpp_core::{BareJid, Element, ns};
 
 use super::news::{Excerpt, News, Topic};
 use crate::accounts::AccountInfo;
-use crate::muc::record::rooms_of;
+use crate::muc::record::{Member, rooms_of};
 use crate::router::Router;
 use crate::storage::StoreError;
 use crate::storage::inbox::{CONVERSATION_SETTINGS, Settings};
@@ -46,11 +46,17 @@ impl Filter<'_> {
 
     async fn apply_to_groupchat(&self, news: &News, room: &BareJid) -> Result<Option<News>, StoreError> {
         let rule = self.rule_for(room);
-        // Siskin mutes a room by leaving it out of the list.
-        let unlisted = if self.extensions.rooms.is_some() { Notify::Never } else { Notify::Always };
-        let by_rule = rule.map_or(unlisted, |rule| rule.notify);
-        if by_rule == Notify::Never || (rule.is_some() && self.has_switched_off(room).await?) {
+        let by_rule = rule.map_or(Notify::Always, |rule| rule.notify);
+        if by_rule == Notify::Never {
             return Ok(None);
+        }
+        if self.extensions.rooms.is_some() {
+            let member = self.membership(room).await?;
+            // An unlisted room is muted, unless the account has become its member since the list was sent. The room itself
+            // leaves out an absent member who has switched it off, but not a hibernating occupant.
+            if member.map_or(rule.is_none(), |member| member.offline == Some(false)) {
+                return Ok(None);
+            }
         }
         let bookmark = self.bookmark(room).await?;
         match by_rule.min(bookmark.as_ref().and_then(setting_in).unwrap_or(Notify::Always)) {
@@ -112,13 +118,13 @@ impl Filter<'_> {
         Ok(own.muted_until > self.router.now())
     }
 
-    /// The room itself leaves out an absent member who has switched it off, but not a hibernating occupant.
-    async fn has_switched_off(&self, room: &BareJid) -> Result<bool, StoreError> {
+    /// `None` also for a remote room.
+    async fn membership(&self, room: &BareJid) -> Result<Option<Member>, StoreError> {
         if !self.router.has_rooms_at(room.domain()) {
-            return Ok(false);
+            return Ok(None);
         }
         let rooms = rooms_of(&*self.router.store, &self.account.jid).await?;
-        Ok(rooms.iter().any(|(_, jid, member)| jid == room && member.offline == Some(false)))
+        Ok(rooms.into_iter().find(|(_, jid, _)| jid == room).map(|(_, _, member)| member))
     }
 
     /// The room's `<conference/>` (XEP-0402).

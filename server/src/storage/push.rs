@@ -42,7 +42,7 @@ pub struct Extensions {
     pub has_priority: bool,
     pub ignores_unknown: bool,
     pub muted: Vec<BareJid>,
-    /// If there is a list, rooms that are not in it are muted.
+    /// If there is a list, rooms that are not in it are muted, except local ones that the account has joined as a member since.
     pub rooms: Option<Vec<RoomRule>>,
 }
 

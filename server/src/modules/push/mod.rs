@@ -10,14 +10,15 @@ use xmpp_core::{BareJid, Jid, Stanza, StanzaError, ns};
 
 use crate::config::{Config, PUSH_LABEL};
 use crate::module_registry::{Module, RegistryBuilder, Scope};
+use crate::muc::record::rooms_of;
 use crate::push::{Push, change, tigase};
 use crate::router::hooks::{
     Answer, AnswerIq, Delivered, Iq, IqResult, OnDelivered, OnSession, RoomMessage, RoomReader,
 };
 use crate::router::{Router, stanza_error};
 use crate::session::{Delivery, Session};
-use crate::storage::MessageId;
-use crate::storage::push::{Extensions, PushDevice, PushRecord, Registration};
+use crate::storage::push::{Extensions, Notify, PushDevice, PushRecord, Registration, RoomRule};
+use crate::storage::{MessageId, StoreError};
 
 /// Of a request that is kept.
 const REQUEST_BYTES: usize = 6_144;
@@ -136,12 +137,15 @@ impl PushModule {
     /// Section 5. Clients do so at each login, which mostly changes nothing.
     async fn enable(&self, iq: &Iq<'_>, service: Jid, router: &Router) -> IqResult {
         check_bytes(iq.stanza.payload.len_bytes(), FILTERED_REQUEST_BYTES)?;
-        let extensions = tigase::read_extensions(&iq.query)?;
+        let mut extensions = tigase::read_extensions(&iq.query)?;
         // The publish comes in the domain's name, which is not for every account to use here.
         if service.is_bare() && router.is_served(service.domain()) {
             return Err(StanzaError::not_acceptable().with_text(format!("{service} is no push service")));
         }
         let account = iq.own(StanzaError::forbidden())?;
+        if let Some(rules) = &mut extensions.rooms {
+            mute_unlisted(rules, &account.jid, router).await.map_err(|error| stanza_error(&error))?;
+        }
         let device = PushDevice {
             registration: rand::random(),
             resource: iq.from.resource().unwrap_or_default().to_owned(),
@@ -190,6 +194,22 @@ impl PushModule {
 
 fn check_size(iq: &Iq<'_>) -> Result<(), StanzaError> {
     check_bytes(iq.stanza.payload.len_bytes(), REQUEST_BYTES)
+}
+
+/// Siskin mutes a room by leaving it out of its list, but does not send the list again when it joins a room. So only
+/// those of its local rooms are muted to which the account belongs now.
+async fn mute_unlisted(
+    rules: &mut Vec<RoomRule>,
+    account: &BareJid,
+    router: &Router,
+) -> Result<(), StoreError> {
+    /// Further unlisted rooms notify.
+    const MUTED_ROOMS: usize = 200;
+    let rooms = rooms_of(&*router.store, account).await?.into_iter().map(|(_, room, _)| room);
+    let unlisted = rooms.filter(|room| rules.iter().all(|rule| rule.room != *room)).take(MUTED_ROOMS);
+    let muted: Vec<_> = unlisted.map(|room| RoomRule { room, notify: Notify::Never, nick: None }).collect();
+    rules.extend(muted);
+    Ok(())
 }
 
 fn check_bytes(bytes: usize, limit: usize) -> Result<(), StanzaError> {

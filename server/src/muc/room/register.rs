@@ -25,12 +25,24 @@ impl Room {
         let nick = member.and_then(|member| member.nick.as_ref());
         // Siskin turns the switch off with `<remove/>`, so it is shown as on only where that keeps the membership.
         let is_on = member.is_some_and(|member| member.offline == Some(true));
+        // Siskin submits a form with the switch whenever it joins, which must not send an application to the admins.
+        let switch = self
+            .registers_without_approval(actor)
+            .then(|| boolean_field(OFFLINE, "Notify me of messages while I am offline", is_on));
         let form = forms::form("form", FORM_TYPE)
             .child(field("text-single", NICK, "Nick").child(required()).children(nick.map(value)))
-            .child(boolean_field(OFFLINE, "Notify me of messages while I am offline", is_on));
+            .children(switch);
         let registered =
             nick.into_iter().flat_map(|nick| [element("registered"), element("username").text(nick)]);
         Ok(element("query").children(registered).child(form))
+    }
+
+    /// Membership brings entry, voice and the lists; a domain's brings them to all its accounts.
+    fn registers_without_approval(&self, actor: &Actor) -> bool {
+        let account = actor.jid.bare();
+        let is_silenced = self.record.config.moderated || self.voices.get(&account) == Some(&Role::Visitor);
+        actor.affiliation >= Affiliation::Member
+            || (self.may_look_inside(actor) && !is_silenced && !account.is_domain())
     }
 
     pub(super) async fn register(&mut self, actor: &Actor, query: &Element) -> Result<(), StanzaError> {
@@ -46,11 +58,7 @@ impl Room {
         let offline = form.boolean(OFFLINE)?;
         self.check_nick(&account, &nick::address(&self.jid, &nick)?)?;
         self.count_invitation(actor)?;
-        // Membership brings entry, voice and the lists; a domain's brings them to all its accounts.
-        let is_silenced = self.record.config.moderated || self.voices.get(&account) == Some(&Role::Visitor);
-        if actor.affiliation >= Affiliation::Member
-            || (self.may_look_inside(actor) && !is_silenced && !account.is_domain())
-        {
+        if self.registers_without_approval(actor) {
             return self.reserve(actor, account, nick, offline).await;
         }
         let application = forms::form("form", FORM_TYPE)
