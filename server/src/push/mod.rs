@@ -28,6 +28,7 @@ use xmpp_core::{BareJid, Jid, Stanza, Type, ns};
 
 use crate::accounts::AccountInfo;
 use crate::accounts::privacy::Traffic;
+use crate::archive::reference::may_be_retraction;
 use crate::config::Config;
 use crate::router::Router;
 use crate::router::hooks::Delivered;
@@ -76,6 +77,9 @@ impl Push {
             self.due.mark_read(&reader.bare(), &peer.bare(), false);
         }
         let Some((account, original)) = delivered.recipient.with_push.zip(delivered.original) else { return };
+        if let Some(from) = stanza.from.as_ref().filter(|_| may_be_retraction(stanza)) {
+            self.due.forget_text(&account.jid, from);
+        }
         let Some(mut news) = News::of(stanza, delivered.saved, delivered.time) else { return };
         let local = |entry: &Entry| router.sessions.find(entry.session);
         for device in account.push.iter().filter(|device| is_for(device, stanza)) {

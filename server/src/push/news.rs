@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use xmpp_core::{BareJid, ChildRef, Element, Jid, Kind, Stanza, Type, ns};
 
+use crate::archive::reference::{Reference, may_be_retraction};
 use crate::router::storable::{JINGLE_MESSAGE, JINGLE_MESSAGE_1, forbids_storing};
 use crate::storage::{MessageId, Millis};
 use crate::xmpp_uri;
@@ -96,6 +97,11 @@ impl Topic {
             return None;
         }
         let topic = stanza.payload.children().filter_map(|child| Topic::of_child(&child)).max()?;
+        // The body of a retraction or a reaction is only a fallback (XEP-0428).
+        let is_update = topic == Topic::Chat
+            && (may_be_retraction(stanza) || stanza.payload.has_ns(ns::REACTIONS))
+            && matches!(Reference::of(stanza), Some(Reference::Retraction(_) | Reference::Reaction(_)));
+        let topic = if is_update { Topic::Update } else { topic };
         match stanza.type_ {
             // Markers and reactions of a whole room are not worth waking an app, and a room rings nobody.
             Type::Groupchat => (topic > Topic::Update).then_some(Topic::Groupchat),
@@ -148,7 +154,10 @@ impl News {
         let topic = Topic::of(stanza)?;
         let mut news = News { id: id.unwrap_or_default(), ..News::new(stanza.from.clone()?, topic, time) };
         let is_encrypted = stanza.payload.children().any(|child| is_encryption(&child));
-        if !is_encrypted && let Some(body) = stanza.payload.text_of("body", ns::CLIENT) {
+        if !is_encrypted
+            && topic != Topic::Update
+            && let Some(body) = stanza.payload.text_of("body", ns::CLIENT)
+        {
             news.body = Some(truncated(&body, BODY_CHARACTERS).into());
         }
         match topic {

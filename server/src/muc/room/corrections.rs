@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use ahash::HashSet;
-use xmpp_core::{Element, StanzaError, ns};
+use xmpp_core::{BareJid, Element, StanzaError, ns};
 
 use super::Room;
 use crate::archive::reference::CORRECTION;
@@ -40,11 +40,7 @@ impl Room {
     /// The message itself, its original and all corrections by the same account, oldest first.
     pub(super) async fn versions_of(&self, message: Message) -> Result<Vec<Version>, StanzaError> {
         let (mark, sender) = (message.mark, message.sender.bare());
-        let in_memory = self.history.iter().chain([&self.log]).flat_map(|log| &log.messages);
-        let mut candidates: Candidates = in_memory
-            .filter(|other| other.sender.bare_str() == sender.as_str())
-            .map(|other| (other.mark, Version::of(Message::clone(other))))
-            .collect();
+        let mut candidates = self.candidates_in_memory(&sender);
         candidates.insert(mark, Version::of(message));
         let of_sender = Filter { with: Some(RemoteJidHash::of(&sender)), ..Filter::default() };
         let mut earlier = Filter { before: Some(MessageId(mark.saved.0 + 1)), ..of_sender.clone() };
@@ -64,6 +60,28 @@ impl Room {
             }
         }
         Ok(linked_versions(candidates, mark))
+    }
+
+    /// The account's latest message that has this ID, origin ID or stanza ID, without its content.
+    pub(super) async fn find_own(&self, sender: &BareJid, id: &str) -> Result<Option<Message>, StanzaError> {
+        let mut candidates = self.candidates_in_memory(sender);
+        let is_named = |version: &Version| version.ids.iter().any(|own| own == id);
+        let mut filter = Filter { with: Some(RemoteJidHash::of(sender)), ..Filter::default() };
+        for _ in 0..PAGES {
+            if candidates.values().any(is_named)
+                || !self.read_candidates(&mut filter, End::Newest, &mut candidates).await?
+            {
+                break;
+            }
+        }
+        let found = candidates.into_values().rfind(is_named);
+        Ok(found.filter(|found| !found.is_retraction).map(|found| found.emptied))
+    }
+
+    fn candidates_in_memory(&self, sender: &BareJid) -> Candidates {
+        let messages = self.history.iter().chain([&self.log]).flat_map(|log| &log.messages);
+        let own = messages.filter(|message| message.sender.bare_str() == sender.as_str());
+        own.map(|message| (message.mark, Version::of(Message::clone(message)))).collect()
     }
 
     /// Reads one page and moves the filter past it. Returns whether there may be more.

@@ -8,6 +8,7 @@ use xmpp_core::{ChildRef, Jid, Kind, Stanza, StanzaError, Type, ns};
 use super::moderate::{FASTEN, MODERATION_0};
 use super::repeats::Archived;
 use super::{Actor, Origin, Room, Tenure};
+use crate::archive::reference::Reference;
 use crate::muc::affiliation::{Affiliation, Role};
 use crate::muc::config::{TEXT_BYTES, within};
 use crate::muc::is_light;
@@ -25,7 +26,12 @@ pub fn is_plain(request: &Request) -> bool {
     let Some(room) = stanza.to.as_ref().filter(|to| to.is_bare() && stanza.type_ == Type::Groupchat) else {
         return false;
     };
-    !stanza.payload.has_ns(ns::RETRACTION) && (!is_subject(stanza) || is_light(&room.bare()))
+    !is_retraction(stanza) && (!is_subject(stanza) || is_light(&room.bare()))
+}
+
+fn is_retraction(stanza: &Stanza) -> bool {
+    stanza.payload.has_ns(ns::RETRACTION)
+        || (stanza.payload.has_ns(FASTEN) && matches!(Reference::of(stanza), Some(Reference::Retraction(_))))
 }
 
 pub fn is_subject(stanza: &Stanza) -> bool {

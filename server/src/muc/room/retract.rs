@@ -5,6 +5,7 @@ use std::sync::Arc;
 use xmpp_core::{Element, Stanza, StanzaError, date, ns};
 
 use super::{Actor, Room};
+use crate::archive::reference::Reference;
 use crate::muc::log::Message;
 use crate::muc::store_away;
 use crate::muc::wire::{Entry, Request};
@@ -22,6 +23,16 @@ impl Room {
             return Ok(());
         }
         let message = self.accept(actor, request)?;
+        let retracted = Element::new("retracted", ns::RETRACTION).attr_opt("id", stanza.id.as_deref());
+        // Siskin sends the form of XEP-0424 version 0.3, which names the origin id.
+        if !stanza.payload.has_ns(ns::RETRACTION)
+            && let Some(Reference::Retraction(id)) = Reference::of(stanza)
+        {
+            if let Some(original) = self.find_own(&actor.jid.bare(), &id).await? {
+                self.bury(original, retracted).await?;
+            }
+            return self.say(message).await;
+        }
         let asked: Vec<Element> = stanza
             .payload
             .children()
@@ -41,11 +52,7 @@ impl Room {
             if original.sender.bare() != actor.jid.bare() {
                 return Err(StanzaError::forbidden().with_text("only its author retracts a message"));
             }
-            self.bury(
-                original,
-                Element::new("retracted", ns::RETRACTION).attr_opt("id", stanza.id.as_deref()),
-            )
-            .await?;
+            self.bury(original, retracted).await?;
         }
         self.say(message).await
     }
