@@ -49,7 +49,11 @@ fn result_of(answer: Stanza) -> IqResult {
 /// Removes the `publisher` of each item, and withholds whatever still contains the account's JID, such as a post that names
 /// its author.
 fn anonymized(answer: Element, account: &Jid) -> Result<Element, StanzaError> {
-    let hides_account = |element: &Element| !element.to_xml().to_lowercase().contains(account.as_str());
+    let in_uri = account.as_str().replace('@', "%40");
+    let hides_account = |element: &Element| {
+        let xml = element.to_xml().to_lowercase();
+        !xml.contains(account.as_str()) && !xml.contains(&in_uri)
+    };
     let without_publisher = |item: &Element| {
         Element::new("item", ns::PUBSUB)
             .attr_opt("id", item.attribute("id"))
