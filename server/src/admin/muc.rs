@@ -210,7 +210,9 @@ impl MucCommand {
                     .await
             }
             MucCommand::GetRoomConfig(room) => {
-                let fields = room.find(admin)?.config().await?;
+                let mut fields = room.find(admin)?.config().await?;
+                // Scripts compare this output, which has had no such line for rooms without a linked node.
+                fields.retain(|(name, _, values)| name != "pubsub" || !values.is_empty());
                 let lines: Vec<_> =
                     fields.iter().map(|(name, _, values)| format!("{name}={values}")).collect();
                 let config: serde_json::Map<_, _> =
