@@ -8,6 +8,7 @@ use std::time::Duration;
 use tokio::time::{sleep, timeout};
 use xmpp_core::{BareJid, Element, Jid, Payload, Stanza, Type, date, ns};
 
+use crate::accounts::privacy::Traffic;
 use crate::archive::reference::{CORRECTION, Reference, is_tombstone, sender_ids};
 use crate::router::Router;
 use crate::router::hooks::RoutedStanza;
@@ -70,6 +71,10 @@ pub async fn apply(routed: &RoutedStanza, router: &Router) -> Result<(), StoreEr
     if router.is_served(to.domain())
         && let Some(recipient) = router.accounts.find(&to).get().await?
     {
+        // The stored copy is shared, and a blocked sender must not erase what the recipient has reported.
+        if recipient.denies(None, Traffic::Message, from) {
+            return Ok(());
+        }
         search.read_archive(recipient.number, &from.bare()).await?;
         search.read_offline_queue(recipient.number).await?;
     }
