@@ -196,7 +196,14 @@ fn outright_blocks(rules: &[Rule]) -> impl Iterator<Item = Option<&Jid>> {
         }
         let Subject::Jid(jid) = &rule.subject else { return None };
         let may_overlap = |subject: &&Subject| match subject {
-            Subject::Jid(other) => covers(other, jid) || covers(jid, other),
+            // Without case folding, since this runs for each pair of rules.
+            Subject::Jid(other) => {
+                let overlap =
+                    |one: Option<&str>, two: Option<&str>| one.is_none() || two.is_none() || one == two;
+                other.domain() == jid.domain()
+                    && overlap(other.local(), jid.local())
+                    && overlap(other.resource(), jid.resource())
+            }
             Subject::Everybody | Subject::Group(_) | Subject::Subscription(_) => true,
         };
         (rule.traffic.is_empty() && !allowed.iter().any(may_overlap)).then_some(jid)

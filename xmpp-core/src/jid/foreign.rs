@@ -12,6 +12,9 @@ use unicode_normalization::UnicodeNormalization;
 
 use super::precis::{self, Unicode};
 
+/// Longer parts are not folded for a comparison, which runs for each entry of a block list and each stanza.
+const FOLDED_BYTES: usize = 96;
+
 /// Whether a localpart can be kept. It must not pass for another address, and is written into XML without escaping.
 pub fn is_local(local: &str) -> bool {
     let is_excluded = |character: char| {
@@ -30,7 +33,7 @@ pub fn is_resource(resource: &str) -> bool {
 
 /// Whether two parts are the same but for case, compatibility forms and invisible characters, as they are to stringprep.
 pub fn are_alike(one: &str, other: &str) -> bool {
-    folded(one).eq(folded(other))
+    one.len().max(other.len()) <= FOLDED_BYTES && folded(one).eq(folded(other))
 }
 
 /// Removes from a resource the characters that OpaqueString rejects: `❤️` loses its variation selector. A valid resource
