@@ -11,6 +11,7 @@ use crate::config::Domain;
 use crate::domains::{self, DomainState, SealedPair, StoredDomain};
 use crate::node::Node;
 use crate::router::routes::WIRE_VERSION;
+use crate::tls::pem::{self, PemContent};
 
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
@@ -151,6 +152,8 @@ async fn add(
 }
 
 fn seal(node: &Node, name: &str, chain: &str, key: &str) -> Result<SealedPair, Refusal> {
+    let chain = &pem::clean(chain.as_bytes(), PemContent::Certificates)
+        .map_err(|fault| Refusal::new(Code::BadRequest, format!("the certificate file {fault}")))?;
     let config = node.config();
     let Some(pair) = config.tls.seal_key.as_ref().and_then(|secret| SealedPair::seal(chain, key, secret))
     else {

@@ -81,3 +81,13 @@ async def hand_made_files_of_a_cluster():
     juliet, romeo = [await client(node) for node in await asyncio.gather(*(node.start() for node in nodes))]
     juliet.send(chat(romeo.full, "hello"))
     await romeo.expect("<body>hello")
+
+
+@short
+async def a_damaged_chain_of_an_added_domain_is_refused():
+    server, name = await Meerkat('tls.seal_key = "the seal of the lab"').start(), "added.example"
+    pem = lab.certificate(name)
+    chain = server.folder / "chain.pem"
+    chain.write_text(pem.read_text() + lab.CA.read_text().rstrip("\n")[:-1])
+    assert "line" in await server.ctl(f"domain add {name} --certificate {chain} --key {pem}", 1)
+    await server.ctl(f"domain add {name} --certificate {by_hand(chain, pem.read_text(), lab.CA.read_text())} --key {pem}")
