@@ -201,17 +201,23 @@ async def room_with_sleepers(state):
         else:
             tasks.append(asyncio.create_task(discard(wire)))
     await speak([0])
-    before, notified[:], latencies = processor_time(server), [], []
+    before, notified[:], latencies = process_time(server), [], []
     for number in range(1, 401):
         latencies.append(await speak([number]))
         await asyncio.sleep(max(0, 0.05 - latencies[-1]))
-    paced, count, before = (processor_time(server) - before) / 400, len(notified), processor_time(server)
+    paced, count, before = (process_time(server) - before) / 400, len(notified), process_time(server)
     burst = await speak(range(1000, 2000))
     print(f"| {state} | {statistics.median(latencies) * 1000:.2f} ms | {sorted(latencies)[395] * 1000:.2f} ms "
-          f"| {paced:.0f} us | {count} | {burst:.2f} s | {(processor_time(server) - before) / 1000:.0f} us |", flush=True)
+          f"| {paced:.0f} us | {count} | {burst:.2f} s | {(process_time(server) - before) / 1000:.0f} us |", flush=True)
     for task in tasks:
         task.cancel()
     await server.stop()
+
+
+def process_time(server):
+    """In microseconds. Unlike `processor_time` it includes threads that have exited, as those that hash passwords do."""
+    user, system = Path(f"/proc/{server.process.pid}/stat").read_text().rpartition(")")[2].split()[11:13]
+    return (int(user) + int(system)) * 1e6 / os.sysconf("SC_CLK_TCK")
 
 
 def processor_time(server, threads=""):
