@@ -30,6 +30,9 @@ pub use state_file::State;
 
 /// How often a running statement checks whether its connection is still valid.
 const CHECK_EVERY: Duration = Duration::from_millis(250);
+/// Connections to the target that may fail in a row before it counts as unreachable. A few terminated backends do not make
+/// an outage.
+const ATTEMPTS: u32 = 8;
 
 pub struct Primary {
     pub options: Arc<Options>,
@@ -127,7 +130,7 @@ impl Primary {
 
     /// A new connection to the target.
     pub async fn connect(&self) -> Result<(PgConnection, Backend), Opening> {
-        let mut attempts = 2;
+        let mut attempts = ATTEMPTS;
         loop {
             let (target, began) = (self.target().await.map_err(Opening::Late)?, Instant::now());
             let failure = tokio::select! {

@@ -7,8 +7,8 @@ use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
 use tokio::time::{sleep, timeout};
 
-use super::Primary;
 use super::selection::{Observation, Rejection};
+use super::{ATTEMPTS, Primary};
 use crate::plugins::postgres::connect::{self, Opening, Session};
 use crate::plugins::postgres::failure::{Meaning, meaning};
 
@@ -44,8 +44,7 @@ pub async fn run(primary: Arc<Primary>, host: usize, session: Option<Session>) {
 /// Polls the host and acts on the result. Returns the connection for the next time, if it is still good.
 async fn check(primary: &Primary, host: usize, mut session: Option<Box<Session>>) -> Option<Box<Session>> {
     let mut failure = None;
-    // One terminated connection does not make an outage.
-    for _ in 0..3 {
+    for _ in 0..ATTEMPTS {
         let polled = tokio::select! {
             polled = poll(primary, host, session.take()) => polled,
             never = flag_silence(primary, host) => never,
@@ -118,12 +117,13 @@ async fn poll(primary: &Primary, host: usize, session: Option<Box<Session>>) -> 
 /// Starts attempts at intervals and returns the first result: packets to a silent host get no reply, while its name or
 /// address may lead to a new primary at any moment.
 async fn connect_eagerly(primary: &Primary, host: usize) -> Result<Box<Session>, Opening> {
-    let (mut attempts, mut retried) = (FuturesUnordered::new(), false);
+    let mut attempts = FuturesUnordered::new();
+    let mut retries = if primary.is_target(host) { ATTEMPTS - 1 } else { 1 };
     loop {
         attempts.push(connect::open(&primary.options, host));
         match timeout(SILENCE, attempts.next()).await {
             // A backend may be terminated during its handshake.
-            Ok(Some(Err(Opening::Late(_)))) if attempts.is_empty() && !retried => retried = true,
+            Ok(Some(Err(Opening::Late(_)))) if attempts.is_empty() && retries > 0 => retries -= 1,
             Ok(Some(opened)) => return opened.map(Box::new),
             Ok(None) | Err(_) => {}
         }
