@@ -12,6 +12,8 @@ class Gateway(BaseGateway):
 
 class Session(BaseSession):
     async def login(self):
+        # In-band registration leaves this preference off.
+        self.user.preferences["sync_presence"] = True
         return "Connected"
 
     async def logout(self):
@@ -24,7 +26,10 @@ class Session(BaseSession):
 
 class Roster(LegacyRoster):
     async def fill(self):
-        yield await self.by_legacy_id("echo")
+        contact = await self.by_legacy_id("echo")
+        # Slidge 0.4.2 does not add the contacts that this yields to the user's roster by itself.
+        await contact.add_to_roster()
+        yield contact
 
 
 class Contact(LegacyContact):

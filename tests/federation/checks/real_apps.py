@@ -71,6 +71,7 @@ async def slidge_bridges_a_contact():
     for jid in (gateway, contact):
         await ann.expect(f"iq/roster:query/roster:item[@jid='{jid}'][@subscription='both']")
     await ann.expect(f"presence[@from='{contact}/slidge']")
+    await ann.expect(f"presence[@from='{gateway}'][status='Connected']")
 
     ann.send("<presence><status>At home</status></presence>")
     await ann.expect("message[body='Your status: At home']")
