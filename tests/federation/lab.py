@@ -2,7 +2,6 @@
 import asyncio
 import contextlib
 import contextvars
-import itertools
 import json
 import os
 import resource
@@ -20,7 +19,9 @@ SCRIPTS = Path(__file__).resolve().with_name("scripts")
 # The stack of the check that runs: its processes end with it.
 CLEANUP = contextvars.ContextVar("cleanup")
 NEW_KEY = "-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes"
-_hosts = itertools.count(2)
+# The ranges for documentation (RFC 5737). Hosts leave the first and the last few addresses of each to other uses.
+NETWORKS = ("192.0.2", "198.51.100", "203.0.113")
+_hosts = enumerate((f"{network}.{number}" for network in NETWORKS for number in range(2, 251)), 2)
 
 
 def shell(command, text=None):
@@ -32,7 +33,7 @@ def shell(command, text=None):
 async def start():
     FOLDER.chmod(0o755)
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
-    shell("ip link set lo up && ip address add 192.0.2.1/24 dev lo")
+    shell("ip link set lo up" + "".join(f" && ip address add {network}.1/24 dev lo" for network in NETWORKS))
     shell("echo nameserver 127.0.0.1 >resolv.conf && mount --bind resolv.conf /etc/resolv.conf")
     shell(f"openssl req -x509 {NEW_KEY} -keyout ca.key -out ca.pem -subj /CN=Lab -addext keyUsage=keyCertSign")
     (FOLDER / "ca.conf").write_text(
@@ -57,8 +58,8 @@ def publish(*records):
 
 def new_host(kind):
     """A name that DNS knows, and its address."""
-    number = next(_hosts)
-    name, address = f"{kind}{number}.example", f"192.0.2.{number}"
+    number, address = next(_hosts)
+    name = f"{kind}{number}.example"
     publish(f"{name}. A {address}")
     return name, address
 

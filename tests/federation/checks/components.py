@@ -168,7 +168,10 @@ async def subscriptions_and_retractions_of_a_component_arrive_whole():
         await asker.expect("type='subscribed'", "id='s1'", "welcome")
     retract = "<message type='chat' from='{}' to='{}'><retract xmlns='urn:xmpp:message-retract:1' id='{}'/></message>".format
     gate.send(chat(juliet.jid, "villain", contact, "m1") + retract(contact, juliet.jid, "m1")
-              + chat(juliet.jid, "stays", contact, "m2") + retract(f"456@{gate.jid}", juliet.jid, "m2"))
+              + chat(juliet.jid, "stays", contact, "m2"))
+    # Stanzas of different senders may overtake each other.
+    await juliet.expect("stays")
+    gate.send(retract(f"456@{gate.jid}", juliet.jid, "m2"))
     await juliet.expect("<retract", "456@")
     await juliet.ask(None, "<query xmlns='urn:xmpp:mam:2'/>", "<fin", type="set")
     assert juliet.find("<result", "<retracted") and juliet.find("<result", "stays") and not juliet.find("<result", "villain")
