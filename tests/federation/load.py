@@ -1,6 +1,7 @@
 """Two servers of one kind on one core under the load tool; the memory of idle streams and of occupants;
 the take-over of rooms; a room with push; PubSub."""
 import asyncio
+import ctypes
 import json
 import os
 import re
@@ -201,29 +202,30 @@ async def room_with_sleepers(state):
         else:
             tasks.append(asyncio.create_task(discard(wire)))
     await speak([0])
-    before, notified[:], latencies = process_time(server), [], []
+    before, notified[:], latencies = processor_time(server), [], []
     for number in range(1, 401):
         latencies.append(await speak([number]))
         await asyncio.sleep(max(0, 0.05 - latencies[-1]))
-    paced, count, before = (process_time(server) - before) / 400, len(notified), process_time(server)
+    paced, count, before = (processor_time(server) - before) / 400, len(notified), processor_time(server)
     burst = await speak(range(1000, 2000))
     print(f"| {state} | {statistics.median(latencies) * 1000:.2f} ms | {sorted(latencies)[395] * 1000:.2f} ms "
-          f"| {paced:.0f} us | {count} | {burst:.2f} s | {(process_time(server) - before) / 1000:.0f} us |", flush=True)
+          f"| {paced:.0f} us | {count} | {burst:.2f} s | {(processor_time(server) - before) / 1000:.0f} us |", flush=True)
     for task in tasks:
         task.cancel()
     await server.stop()
 
 
-def process_time(server):
-    """In microseconds. Unlike `processor_time` it includes threads that have exited, as those that hash passwords do."""
-    user, system = Path(f"/proc/{server.process.pid}/stat").read_text().rpartition(")")[2].split()[11:13]
-    return (int(user) + int(system)) * 1e6 / os.sysconf("SC_CLK_TCK")
+def processor_time(server):
+    """In microseconds, including threads that have exited, as those that hash passwords do."""
+    clock = ctypes.c_int()
+    assert ctypes.CDLL(None).clock_getcpuclockid(server.process.pid, ctypes.byref(clock)) == 0
+    return time.clock_gettime_ns(clock.value) / 1000
 
 
-def processor_time(server, threads=""):
-    """In microseconds, of the threads whose names have that text."""
+def store_time(server):
+    """In microseconds, of SQLite's threads."""
     tasks = Path(f"/proc/{server.process.pid}/task").iterdir()
-    return sum(int((task / "schedstat").read_text().split()[0]) for task in tasks if threads in (task / "comm").read_text()) / 1000
+    return sum(int((task / "schedstat").read_text().split()[0]) for task in tasks if "sqlite" in (task / "comm").read_text()) / 1000
 
 
 def pubsub(request, to="", type="set"):
@@ -274,10 +276,10 @@ async def last_items():
         party = await client(server, juliet.user)
         await party.xmpp["xep_0030"].add_feature(f"{NICK}+notify")
         await party.xmpp["xep_0115"].update_caps(broadcast=False)
-        store, whole = processor_time(server, "sqlite"), processor_time(server)
+        store, whole = store_time(server), processor_time(server)
         party.xmpp.send_presence()
         await lab.until(lambda: len(party.find("<event")) >= 200, "200 items")
-        print(f"200 last items, {name} login: {processor_time(server, 'sqlite') - store:.0f} us of the store, "
+        print(f"200 last items, {name} login: {store_time(server) - store:.0f} us of the store, "
               f"{processor_time(server) - whole:.0f} us in all", flush=True)
         await party.xmpp.disconnect()
 
