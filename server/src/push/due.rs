@@ -7,7 +7,7 @@ use ahash::HashMap;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::time::{sleep, timeout};
-use xmpp_core::{BareJid, Jid};
+use xmpp_core::BareJid;
 
 use super::Push;
 use super::news::{News, Priority, Topic};
@@ -140,13 +140,6 @@ impl AllDue {
             .into_iter()
             .flatten()
             .for_each(|due| due.news.retain(|news| !is_read(news)));
-    }
-
-    /// The peer has retracted a message, whose text a pending notification may have.
-    pub(super) fn forget_text(&self, account: &BareJid, peer: &Jid) {
-        let mut all = self.by_account.lock();
-        let pending = all.get_mut(account).into_iter().flatten().flat_map(|due| &mut due.news);
-        pending.filter(|news| news.from.bare_str() == peer.bare_str()).for_each(|news| news.body = None);
     }
 
     pub(super) fn has(&self, account: &BareJid, registration: u64) -> bool {

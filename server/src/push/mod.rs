@@ -1,7 +1,7 @@
 //! Push notifications (XEP-0357; docs/design/clients.md) for devices that are offline or do not respond.
 //!
 //! ```text
-//! a delivered message, rooms.rs, or the store -> news.rs -> due.rs: waits, retries -> filter.rs -> send.rs
+//! a delivered message, rooms/, or the store -> news.rs -> due.rs: waits, retries -> filter.rs -> send.rs
 //!                                                                          -> gateway/, or another service
 //! ```
 //!
@@ -12,6 +12,7 @@ mod filter;
 pub mod gateway;
 mod news;
 mod recover;
+mod retractions;
 mod rooms;
 mod send;
 #[cfg(test)]
@@ -40,6 +41,7 @@ use due::{AllDue, Unacknowledged};
 use gateway::Gateway;
 use news::{News, Priority, Topic};
 pub use recover::Recovery;
+use retractions::Retractions;
 use rooms::RoomQueues;
 
 /// Messages whose accounts are being looked up.
@@ -51,6 +53,7 @@ pub struct Push {
     pub due: AllDue,
     pub recovery: Recovery,
     rooms: RoomQueues,
+    retractions: Retractions,
     look_ups: Arc<Semaphore>,
 }
 
@@ -62,6 +65,7 @@ impl Push {
             due: AllDue::default(),
             recovery: Recovery::default(),
             rooms: RoomQueues::default(),
+            retractions: Retractions::default(),
             look_ups: Arc::new(Semaphore::new(LOOK_UPS)),
         }
     }
@@ -78,7 +82,7 @@ impl Push {
         }
         let Some((account, original)) = delivered.recipient.with_push.zip(delivered.original) else { return };
         if let Some(from) = stanza.from.as_ref().filter(|_| may_be_retraction(stanza)) {
-            self.due.forget_text(&account.jid, from);
+            self.retractions.record(from.bare(), router.now());
         }
         let Some(mut news) = News::of(stanza, delivered.saved, delivered.time) else { return };
         let local = |entry: &Entry| router.sessions.find(entry.session);

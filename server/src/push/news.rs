@@ -5,7 +5,7 @@ use std::sync::Arc;
 use xmpp_core::{BareJid, ChildRef, Element, Jid, Kind, Stanza, Type, ns};
 
 use crate::archive::reference::{Reference, may_be_retraction};
-use crate::router::storable::{JINGLE_MESSAGE, JINGLE_MESSAGE_1, forbids_storing};
+use crate::router::storable::{FORWARDED_MENTIONS, JINGLE_MESSAGE, JINGLE_MESSAGE_1, forbids_storing};
 use crate::storage::{MessageId, Millis};
 use crate::xmpp_uri;
 
@@ -17,7 +17,6 @@ pub const EXCERPTS: usize = 64;
 const MENTIONS: usize = 16;
 /// A call with a longer id is announced, but does not ring.
 const CALL_ID_BYTES: usize = 256;
-const FORWARDED_MENTIONS: &str = "urn:xmpp:mmn:0";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Priority {

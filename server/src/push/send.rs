@@ -121,6 +121,7 @@ impl Push {
         // Room messages are not in the offline queue.
         let in_rooms: u64 = wanted.iter().filter(|news| news.is_groupchat()).map(|news| news.messages).sum();
         let Some(mut news) = wanted.into_iter().reduce(News::join) else { return Ok(None) };
+        self.retractions.remove_text(&mut news);
         if news.topic == Topic::Call
             && news.call.as_ref().is_some_and(|call| call.time + CALL_LIFETIME < router.now())
         {

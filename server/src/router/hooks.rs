@@ -299,17 +299,31 @@ pub trait OnDelivered: Send + Sync {
     /// A room has accepted a message that may concern members who are not in it. Called on the room's task.
     fn on_room_message(&self, _: &RoomMessage<'_>, _: &Arc<Router>) {}
 
-    /// A room is about to give messages to a session of this node whose device has a push registration. The hook may
-    /// return the index of one, and a copy that the session gets in its place, to see whether that is acknowledged.
+    /// A room is about to give messages to its sessions on this node. The hook may add a copy of one message that a
+    /// session gets in its place, to see whether that is acknowledged.
     fn on_room_delivery(
         &self,
-        _: &RoomReader<'_>,
-        _: &[Arc<Delivery>],
+        _: &RoomBatch<'_>,
+        _: &mut dyn Iterator<Item = RoomReader<'_>>,
+        _: &mut OwnCopies,
         _: &Arc<Router>,
-    ) -> Option<(usize, Arc<Delivery>)> {
+    ) {
+    }
+
+    /// The same for a private message, whose copy is returned.
+    fn on_private_delivery(&self, _: &Arc<Session>, _: &Delivery, _: &Arc<Router>) -> Option<Arc<Delivery>> {
         None
     }
 }
+
+/// Consecutive messages of a room, which all its sessions share.
+pub struct RoomBatch<'a> {
+    pub room: &'a BareJid,
+    pub deliveries: &'a [Arc<Delivery>],
+}
+
+/// For each session, the index of a message in a [`RoomBatch`] and its replacement.
+pub type OwnCopies = ahash::HashMap<SessionId, (usize, Arc<Delivery>)>;
 
 /// A message to all occupants of a room.
 pub struct RoomMessage<'a> {
@@ -334,9 +348,7 @@ pub struct RoomMembers {
 
 /// A session in a room.
 pub struct RoomReader<'a> {
-    pub room: &'a BareJid,
     pub session: &'a Arc<Session>,
-    pub account: &'a AccountInfo,
     /// `room@service/nick`.
     pub address: &'a Jid,
     /// XEP-0421.

@@ -6,6 +6,8 @@ use xmpp_core::{Kind, Stanza, Type, ns};
 /// Jingle Message Initiation (XEP-0353), in both of its namespaces.
 pub const JINGLE_MESSAGE: &str = "urn:xmpp:jingle-message:0";
 pub const JINGLE_MESSAGE_1: &str = "urn:xmpp:jingle-message:1";
+/// MUC Mention Notifications (XEP-0452).
+pub const FORWARDED_MENTIONS: &str = "urn:xmpp:mmn:0";
 
 /// Every normal and chat message, but those marked `no-store` (XEP-0334 section 4.2) and those that
 /// say nothing: only chat states, a thread, an origin-id, hints.

@@ -6,14 +6,16 @@ use std::sync::Arc;
 
 use arc_swap::ArcSwap;
 use cluster::LostSession;
-use xmpp_core::{BareJid, Jid, Stanza, StanzaError, ns};
+use xmpp_core::forms::Submitted;
+use xmpp_core::{BareJid, Element, Jid, Stanza, StanzaError, ns};
 
 use crate::config::{Config, PUSH_LABEL};
 use crate::module_registry::{Module, RegistryBuilder, Scope};
 use crate::muc::record::rooms_of;
 use crate::push::{Push, change, tigase};
 use crate::router::hooks::{
-    Answer, AnswerIq, Delivered, Iq, IqResult, OnDelivered, OnSession, RoomMessage, RoomReader,
+    Answer, AnswerIq, Delivered, Iq, IqResult, OnDelivered, OnSession, OwnCopies, RoomBatch, RoomMessage,
+    RoomReader,
 };
 use crate::router::{Router, stanza_error};
 use crate::session::{Delivery, Session};
@@ -69,11 +71,21 @@ impl OnDelivered for PushModule {
 
     fn on_room_delivery(
         &self,
-        reader: &RoomReader<'_>,
-        deliveries: &[Arc<Delivery>],
+        batch: &RoomBatch<'_>,
+        readers: &mut dyn Iterator<Item = RoomReader<'_>>,
+        copies: &mut OwnCopies,
         router: &Arc<Router>,
-    ) -> Option<(usize, Arc<Delivery>)> {
-        self.push.handle_room_delivery(reader, deliveries, router)
+    ) {
+        self.push.handle_room_delivery(batch, readers, copies, router);
+    }
+
+    fn on_private_delivery(
+        &self,
+        session: &Arc<Session>,
+        delivery: &Delivery,
+        router: &Arc<Router>,
+    ) -> Option<Arc<Delivery>> {
+        self.push.handle_private_message(session, delivery, router)
     }
 }
 
@@ -151,7 +163,7 @@ impl PushModule {
             resource: iq.from.resource().unwrap_or_default().to_owned(),
         };
         let node = iq.query.attribute("node").map(str::to_owned);
-        let options = iq.query.find("x", ns::DATA_FORMS).cloned();
+        let options = publish_options(&iq.query)?;
         let kept =
             node.as_ref().map_or(0, String::len) + options.as_ref().map_or(0, |form| form.to_xml().len());
         check_bytes(kept, REQUEST_BYTES)?;
@@ -190,6 +202,17 @@ impl PushModule {
         list.push(new);
         list.drain(..list.len().saturating_sub(self.live.load().modules.push.per_account as usize));
     }
+}
+
+/// The form that is repeated to the push service, which often holds a secret. A well-formed one is kept as it came.
+fn publish_options(enable: &Element) -> Result<Option<Element>, StanzaError> {
+    fn is_well_formed(element: &Element) -> bool {
+        let is_misplaced =
+            matches!(element.name(), "x" | "field" | "value") && element.ns() != ns::DATA_FORMS;
+        !is_misplaced && element.elements().all(is_well_formed)
+    }
+    let read = |form: Submitted| if is_well_formed(form.0) { Ok(form.0.clone()) } else { form.normalized() };
+    Submitted::within(enable).map(read).transpose()
 }
 
 fn check_size(iq: &Iq<'_>) -> Result<(), StanzaError> {

@@ -15,6 +15,7 @@ use crate::muc::link::RETRY;
 use crate::muc::log::{Log, Mark, Message};
 use crate::muc::occupant::{Note, Occupant, Reader, Seat, delivery};
 use crate::muc::wire::{Action, Audience, Direct, Entry, Joiner, Position};
+use crate::router::hooks::{OwnCopies, RoomBatch};
 use crate::session::Delivery;
 
 /// Private messages that are remembered, so that a repeated request shows none twice.
@@ -65,10 +66,34 @@ impl Replica {
             .iter()
             .map(|message| Arc::new(self.view.delivery(message.stanza.clone(), message.time)))
             .collect();
+        let mut copies = self.show_to_hooks(&deliveries);
         for follower in self.followers.values_mut() {
-            self.catch_up.has_backlogs |= follower.give(&deliveries, &self.view, &self.router);
+            let session = follower.session.as_ref().filter(|_| !copies.is_empty());
+            let own = session.and_then(|session| copies.remove(&session.id)).map(|(index, copy)| {
+                let mut own = deliveries.clone();
+                own[index] = copy;
+                own
+            });
+            self.catch_up.has_backlogs |=
+                follower.give(own.as_ref().unwrap_or(&deliveries), &self.view, &self.router);
         }
         messages.into_iter().for_each(|message| self.view.log.push(message));
+    }
+
+    fn show_to_hooks(&self, deliveries: &[Arc<Delivery>]) -> OwnCopies {
+        let (batch, mut copies) = (RoomBatch { room: &self.view.room, deliveries }, OwnCopies::default());
+        for (_, hook) in &self.router.modules().delivered {
+            // MUC Light has no occupants: the room notifies all devices that are not connected.
+            let watched =
+                self.followers.values().filter(|follower| !(self.view.is_light && follower.is_hibernating()));
+            hook.on_room_delivery(
+                &batch,
+                &mut watched.filter_map(Follower::reader),
+                &mut copies,
+                &self.router,
+            );
+        }
+        copies
     }
 
     fn apply_notice(&mut self, audience: Audience, stanza: Stanza) {
@@ -89,7 +114,7 @@ impl Replica {
         direct.request.into_iter().for_each(|request| self.private.push_front(request));
         let mut delivery = self.view.delivery(direct.stanza, self.router.now());
         (delivery.saved, delivery.copy) = (direct.saved, direct.saved.is_none());
-        let delivery = [Arc::new(delivery)];
+        let delivery = Arc::new(delivery);
         let addresses = match direct.to.first().and_then(|member| self.members.get(&member.bare())).cloned() {
             Some(member) => self.seat_member(&member, None).into_iter().map(|seat| seat.jid).collect(),
             None => direct.to,

@@ -109,12 +109,7 @@ impl Follower {
     }
 
     /// Gives it stanzas that it could catch up on. `view` is the room before them. True: it has a backlog.
-    pub fn give(&mut self, deliveries: &[Arc<Delivery>], view: &View, router: &Arc<Router>) -> bool {
-        // MUC Light has no occupants: the room notifies all devices that are not connected.
-        let is_watched = deliveries.first().is_some_and(|first| first.stanza.type_ == Type::Groupchat)
-            && !(view.is_light && self.is_hibernating());
-        let watched = if is_watched { self.watch(deliveries, router) } else { None };
-        let deliveries = watched.as_deref().unwrap_or(deliveries);
+    pub fn give(&mut self, deliveries: &[Arc<Delivery>], view: &View, router: &Router) -> bool {
         match &self.backlog {
             Some(backlog) if backlog.gap.is_some() || backlog.standing == Standing::Out => {}
             Some(backlog) if backlog.growth > QUEUE_BYTES => self.open_gap(view.position(), false),
@@ -123,36 +118,23 @@ impl Follower {
         self.backlog.is_some()
     }
 
-    pub fn give_direct(&mut self, deliveries: &[Arc<Delivery>], router: &Arc<Router>) {
-        let is_private = deliveries
-            .first()
-            .is_some_and(|first| first.stanza.kind == Kind::Message && first.stanza.type_ != Type::Groupchat);
-        let watched = if is_private { self.watch(deliveries, router) } else { None };
-        self.enqueue(watched.as_deref().unwrap_or(deliveries), router);
+    pub fn give_direct(&mut self, delivery: &Arc<Delivery>, router: &Arc<Router>) {
+        let is_private = delivery.stanza.kind == Kind::Message && delivery.stanza.type_ != Type::Groupchat;
+        let own = self.reader().filter(|_| is_private).and_then(|reader| {
+            let mut hooks = router.modules().delivered.iter();
+            hooks.find_map(|(_, hook)| hook.on_private_delivery(reader.session, delivery, router))
+        });
+        self.enqueue(std::slice::from_ref(own.as_ref().unwrap_or(delivery)), router);
     }
 
-    /// Shows messages to the *delivered* hooks if the device has a push registration. Returns the messages to give
-    /// instead, if a hook has replaced one.
-    fn watch(&self, deliveries: &[Arc<Delivery>], router: &Arc<Router>) -> Option<Vec<Arc<Delivery>>> {
+    /// The follower as the *delivered* hooks see it. The next node answers for a session that has moved there.
+    pub fn reader(&self) -> Option<RoomReader<'_>> {
         let session = self.session.as_ref()?;
-        let info = session.info.load();
-        let account = info.as_deref()?;
-        // The next node answers for a session that has moved there.
-        if !account.push.iter().any(|device| device.has_session(&session.jid))
-            || matches!(self.standing(), Standing::Out | Standing::Carried)
-        {
-            return None;
-        }
-        let (address, room) = (&self.own.address, self.own.address.bare());
-        let reader = RoomReader { room: &room, session, account, address, occupant_id: &self.own.id };
-        let (at, own) = router
-            .modules()
-            .delivered
-            .iter()
-            .find_map(|(_, hook)| hook.on_room_delivery(&reader, deliveries, router))?;
-        let mut watched = deliveries.to_vec();
-        *watched.get_mut(at)? = own;
-        Some(watched)
+        (!matches!(self.standing(), Standing::Out | Standing::Carried)).then(|| RoomReader {
+            session,
+            address: &self.own.address,
+            occupant_id: &self.own.id,
+        })
     }
 
     fn enqueue(&mut self, deliveries: &[Arc<Delivery>], router: &Router) {

@@ -3,9 +3,10 @@
 use xmpp_core::forms::{self, boolean_field, field, text_field, value};
 use xmpp_core::{Element, StanzaError, ns};
 
-use super::{Actor, Room, hats, mentions, moderate, register, voice};
+use super::{Actor, Room, hats, moderate, register, voice};
 use crate::muc::config::var;
 use crate::muc::directory::STABLE_ID;
+use crate::router::storable::FORWARDED_MENTIONS;
 
 const FEATURES: [&str; 20] = [
     ns::DISCO_INFO,
@@ -23,7 +24,7 @@ const FEATURES: [&str; 20] = [
     ns::MODERATION,
     moderate::MODERATION_0,
     ns::MUC_VERSIONS,
-    mentions::MENTIONS,
+    FORWARDED_MENTIONS,
     ns::HATS,
     ns::COMMANDS,
     ns::VCARD,

@@ -6,15 +6,16 @@ use std::collections::BTreeSet;
 use xmpp_core::{BareJid, ChildRef, Element, Jid, Type};
 
 use super::Room;
+use crate::archive::reference::may_be_retraction;
 use crate::muc::affiliation::Affiliation;
 use crate::muc::log::Message;
 use crate::muc::record::Member;
 use crate::muc::{is_light, nick};
 use crate::router::forwarded;
 use crate::router::hooks::{RoomMembers, RoomMessage};
+use crate::router::storable::FORWARDED_MENTIONS;
 use crate::xmpp_uri;
 
-pub const MENTIONS: &str = "urn:xmpp:mmn:0";
 /// Of one message.
 const MENTIONED: usize = 16;
 
@@ -31,7 +32,10 @@ impl Room {
                 && self.members.get(*account).is_none_or(|member| member.offline != Some(false))
         };
         let concerned: Vec<BareJid> = mentioned.iter().filter(wants_mentions).cloned().collect();
-        if !concerned.is_empty() || self.members.values().any(|member| self.is_notified(member)) {
+        if !concerned.is_empty()
+            || may_be_retraction(&message.stanza)
+            || self.members.values().any(|member| self.is_notified(member))
+        {
             let members = || self.members_to_notify();
             let message = RoomMessage {
                 room: &self.jid,
@@ -78,7 +82,7 @@ impl Room {
         else {
             return;
         };
-        let mentions = Element::new("mentions", MENTIONS)
+        let mentions = Element::new("mentions", FORWARDED_MENTIONS)
             .child(forwarded::with_delay(&message.stanza.clone().with_to(self.jid.jid()), message.time));
         let notice = self.own_message(Type::None).with_child(&mentions);
         let router = self.router.clone();

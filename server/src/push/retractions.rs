@@ -1,0 +1,40 @@
+//! Keeps the text of retracted messages (XEP-0424) out of notifications that have not been sent yet.
+//!
+//! Such a text can be in a room's round, in a pending notification, or in one that waits for a retry. It is therefore
+//! removed at the last step. The check is by conversation: at worst a notification lacks the text of another message.
+
+use std::num::NonZeroUsize;
+
+use lru::LruCache;
+use parking_lot::Mutex;
+use xmpp_core::BareJid;
+
+use super::news::News;
+use crate::storage::Millis;
+
+/// Senders and rooms whose last retraction is remembered.
+const PEERS: NonZeroUsize = NonZeroUsize::new(16_384).expect("not zero");
+
+pub struct Retractions(Mutex<LruCache<BareJid, Millis>>);
+
+impl Default for Retractions {
+    fn default() -> Retractions {
+        let mut peers = LruCache::unbounded();
+        // Unlike `new`, this allocates nothing in advance.
+        peers.resize(PEERS);
+        Retractions(Mutex::new(peers))
+    }
+}
+
+impl Retractions {
+    pub fn record(&self, peer: BareJid, now: Millis) {
+        self.0.lock().put(peer, now);
+    }
+
+    pub fn remove_text(&self, news: &mut News) {
+        if news.body.is_some() && self.0.lock().peek(&news.from.bare()).is_some_and(|time| *time >= news.time)
+        {
+            news.body = None;
+        }
+    }
+}

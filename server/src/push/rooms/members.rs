@@ -1,0 +1,90 @@
+//! Notifies the devices of members that have no session in the room. Runs on the room's owner node.
+
+use std::sync::Arc;
+
+use ahash::{HashMap, HashSet};
+use xmpp_core::{BareJid, Jid};
+
+use super::pace::Pace;
+use super::round::{Round, Snapshot};
+use super::{Side, is_read_marker};
+use crate::archive::reference::may_be_retraction;
+use crate::push::news::{News, Topic};
+use crate::push::{Push, session_of};
+use crate::router::Router;
+use crate::router::hooks::RoomMessage;
+
+impl Push {
+    /// Called on the room's task.
+    pub fn handle_room_message(self: &Arc<Self>, message: &RoomMessage<'_>, router: &Arc<Router>) {
+        if may_be_retraction(message.stanza) {
+            self.retractions.record(message.room.clone(), router.now());
+        }
+        let news = News::of(message.stanza, None, router.now());
+        if news.is_none() && !is_read_marker(message.stanza) {
+            return;
+        }
+        let sender = message.sender.bare();
+        self.due.mark_read(&sender, message.room, true);
+        let mut rounds = self.rooms.members.lock();
+        let Some(news) = news else {
+            return rounds
+                .get_mut(message.room)
+                .into_iter()
+                .for_each(|round| round.mark_read(sender.clone()));
+        };
+        let round = self.round(&mut rounds, Side::Members, message.room, router);
+        match round.members.as_mut().filter(|snapshot| snapshot.version == message.version) {
+            Some(snapshot) => snapshot.is_stale = true,
+            None => {
+                round.members =
+                    Some(Snapshot { version: message.version, members: (message.members)(), is_stale: false })
+            }
+        }
+        for account in message.mentioned {
+            let earlier = round.mentioned.remove(account);
+            let mention = News { topic: Topic::Mention, ..news.clone() };
+            round
+                .mentioned
+                .insert(account.clone(), earlier.into_iter().fold(mention, |new, old| old.join(new)));
+        }
+        round.push(news);
+        round.mark_read(sender);
+    }
+
+    pub(super) async fn notify_members(
+        self: &Arc<Self>,
+        round: &Round,
+        pace: &mut Pace,
+        router: &Arc<Router>,
+    ) {
+        let Some(Snapshot { members, is_stale, .. }) = &round.members else { return };
+        let mut joined: HashMap<&str, Vec<&Jid>> = HashMap::default();
+        members.joined.iter().for_each(|session| joined.entry(session.bare_str()).or_default().push(session));
+        let all: HashSet<&BareJid> = members.notified.iter().map(|(jid, _)| jid).collect();
+        let of_all = members.notified.iter().map(|(jid, nick)| (jid, nick.as_ref(), None));
+        let of_mentions = round
+            .mentioned
+            .iter()
+            .filter(|(jid, _)| !all.contains(jid))
+            .map(|(jid, news)| (jid, None, Some(news)));
+        let recipients: Vec<(&BareJid, Option<&String>, Option<&News>)> = of_all.chain(of_mentions).collect();
+        for (jid, nick, mention) in recipients {
+            let Some(account) = pace.find(jid, router).await else { continue };
+            let unread = round.read.get(jid).copied().unwrap_or(0)..round.count;
+            let Some(mut news) = mention.cloned().or_else(|| round.news(&unread, &account)) else { continue };
+            news.nick = nick.cloned();
+            let in_room = joined.get(jid.as_str()).map_or(&[][..], Vec::as_slice);
+            for device in &account.push {
+                let is_occupant = in_room.iter().any(|session| device.has_session(session))
+                    && (!is_stale || session_of(device, &router.cluster.find(jid)).is_some());
+                if !is_occupant
+                    && pace.wait_for_capacity(self, jid, device.registration, router).await
+                    && self.add_unless_connected(&account, device, &news, router)
+                {
+                    pace.notified().await;
+                }
+            }
+        }
+    }
+}
