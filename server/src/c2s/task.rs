@@ -351,6 +351,11 @@ impl Task {
     fn enqueue_mail(&mut self) {
         while self.send_queue.len() < self.settings.unacknowledged_stanzas {
             let Some(delivery) = self.session.take() else { return };
+            if delivery.stanza.kind == Kind::Iq {
+                for (_, hook) in &self.router.modules().session {
+                    hook.on_iq_held(&self.session, &delivery.stanza, &self.router);
+                }
+            }
             let half = self.settings.unacknowledged_bytes / 2;
             let had_room = self.send_queue.bytes() < half;
             self.enqueue(delivery);

@@ -33,6 +33,7 @@ use crate::archive::reference::may_be_retraction;
 use crate::config::Config;
 use crate::router::Router;
 use crate::router::hooks::Delivered;
+use crate::router::storable::forbids_storing;
 use crate::session::Session;
 use crate::storage::push::{Extensions, PushDevice, PushRecord};
 use crate::storage::{AccountNumber, MessageId, Millis, StoreError};
@@ -88,6 +89,11 @@ impl Push {
         let local = |entry: &Entry| router.sessions.find(entry.session);
         for device in account.push.iter().filter(|device| is_for(device, stanza)) {
             let own = session_of(device, sessions);
+            // Only the sessions that were given such a message will ever see it.
+            if forbids_storing(stanza) && !delivered.given.iter().any(|given| device.has_session(&given.jid))
+            {
+                continue;
+            }
             if !own
                 .or(sessions.first())
                 .map_or(delivered.entered_here, |entry| entry.session.node == router.node())
@@ -135,7 +141,13 @@ impl Push {
             for jid in accounts.iter().filter(|jid| router.is_served(jid.domain())) {
                 match router.accounts.find(jid).get().await {
                     Ok(Some(account)) => {
-                        for device in account.push.iter().filter(|device| is_for(device, &message)) {
+                        let gets_it = |device: &PushDevice| {
+                            !forbids_storing(&message)
+                                || session_of(device, &router.cluster.find(jid)).is_some()
+                        };
+                        for device in
+                            account.push.iter().filter(|device| is_for(device, &message) && gets_it(device))
+                        {
                             push.add_unless_connected(&account, device, &news, &router);
                         }
                     }
@@ -149,11 +161,22 @@ impl Push {
 
     /// Asks the app of a hibernating session to resume it, by a silent notification.
     pub fn keep_alive(self: &Arc<Self>, session: &Session, router: &Arc<Router>) {
-        let domain = Jid::new(None, session.jid.domain(), None).ok();
-        let Some((account, domain)) = session.info.load_full().zip(domain) else { return };
-        let news = News::new(domain, Topic::KeepAlive, router.now());
+        if let Ok(domain) = Jid::new(None, session.jid.domain(), None) {
+            self.add_for_hibernating(session, &News::new(domain, Topic::KeepAlive, router.now()), router);
+        }
+    }
+
+    /// An IQ waits for a hibernating session, which its sender believes to be online.
+    pub fn handle_held_iq(self: &Arc<Self>, session: &Session, iq: &Stanza, router: &Arc<Router>) {
+        if let Some(news) = News::of(iq, None, router.now()) {
+            self.add_for_hibernating(session, &news, router);
+        }
+    }
+
+    fn add_for_hibernating(self: &Arc<Self>, session: &Session, news: &News, router: &Arc<Router>) {
+        let Some(account) = session.info.load_full() else { return };
         for device in account.push.iter().filter(|device| device.has_session(&session.jid)) {
-            self.add(&account, device, &news, None, router);
+            self.add(&account, device, news, None, router);
         }
     }
 

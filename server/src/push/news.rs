@@ -5,7 +5,7 @@ use std::sync::Arc;
 use xmpp_core::{BareJid, ChildRef, Element, Jid, Kind, Stanza, Type, ns};
 
 use crate::archive::reference::{Reference, may_be_retraction};
-use crate::router::storable::{FORWARDED_MENTIONS, JINGLE_MESSAGE, JINGLE_MESSAGE_1, forbids_storing};
+use crate::router::storable::{FORWARDED_MENTIONS, JINGLE_MESSAGE, JINGLE_MESSAGE_1};
 use crate::storage::{MessageId, Millis};
 use crate::xmpp_uri;
 
@@ -17,6 +17,20 @@ pub const EXCERPTS: usize = 64;
 const MENTIONS: usize = 16;
 /// A call with a longer id is announced, but does not ring.
 const CALL_ID_BYTES: usize = 256;
+const JINGLE: &str = "urn:xmpp:jingle:1";
+/// Further payloads that apps show to their user.
+const SHOWN_WITHOUT_BODY: [(&str, &str); 7] = [
+    // Files: XEP-0066 and XEP-0447.
+    ("jabber:x:oob", "x"),
+    ("urn:xmpp:sfs:0", "file-sharing"),
+    // XEP-0224.
+    ("urn:xmpp:attention:0", "attention"),
+    // Group calls and missed group calls: XEP-0482, and its predecessor in Dino 0.4.
+    ("urn:xmpp:call-invites:0", "invite"),
+    ("urn:xmpp:call-invites:0", "retract"),
+    ("urn:xmpp:call-message:1", "propose"),
+    ("urn:xmpp:call-message:1", "retract"),
+];
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Priority {
@@ -92,7 +106,12 @@ impl Topic {
         if stanza.kind == Kind::Presence {
             return (stanza.type_ == Type::Subscribe).then_some(Topic::Subscription);
         }
-        if matches!(stanza.type_, Type::Error | Type::Headline) || forbids_storing(stanza) {
+        if stanza.kind == Kind::Iq {
+            // A call or a file that is offered to one resource (XEP-0166 section 6.2).
+            let jingle = stanza.payload.get("jingle", JINGLE).filter(|_| stanza.type_ == Type::Set)?;
+            return (jingle.attribute("action") == Some("session-initiate")).then_some(Topic::Chat);
+        }
+        if matches!(stanza.type_, Type::Error | Type::Headline) {
             return None;
         }
         let topic = stanza.payload.children().filter_map(|child| Topic::of_child(&child)).max()?;
@@ -110,7 +129,8 @@ impl Topic {
 
     fn of_child(child: &ChildRef) -> Option<Topic> {
         match (child.ns, child.name) {
-            (ns::CLIENT, "body") | ("urn:xmpp:call-invites:0", "invite") => Some(Topic::Chat),
+            (ns::CLIENT, "body") => Some(Topic::Chat),
+            (namespace, name) if SHOWN_WITHOUT_BODY.contains(&(namespace, name)) => Some(Topic::Chat),
             (JINGLE_MESSAGE | JINGLE_MESSAGE_1, "propose") => Some(Topic::Call),
             (JINGLE_MESSAGE | JINGLE_MESSAGE_1, "retract") => Some(Topic::MissedCall),
             (ns::CONFERENCE, _) => Some(Topic::Invitation),
@@ -261,5 +281,5 @@ fn inviter(stanza: &Stanza) -> Option<BareJid> {
 }
 
 fn is_encryption(child: &ChildRef) -> bool {
-    matches!(child.ns, ns::ENCRYPTION | ns::OMEMO | ns::OMEMO_LEGACY | ns::OPENPGP)
+    matches!(child.ns, ns::ENCRYPTION | ns::OMEMO | ns::OMEMO_LEGACY | ns::OPENPGP | "jabber:x:encrypted")
 }

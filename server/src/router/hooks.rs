@@ -450,6 +450,9 @@ pub trait OnSession: Send + Sync {
     /// It hibernates, and will end unless it is resumed soon: its time is running out, or its queue is filling up.
     fn on_hibernation_ending(&self, _session: &Session, _router: &Arc<Router>) {}
 
+    /// It hibernates, and an IQ is held for it.
+    fn on_iq_held(&self, _session: &Session, _iq: &Stanza, _router: &Arc<Router>) {}
+
     /// It has a new connection.
     fn on_resume(&self, _session: &Arc<Session>, _router: &Arc<Router>) {}
 

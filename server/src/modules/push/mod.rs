@@ -104,6 +104,10 @@ impl OnSession for PushModule {
         self.push.keep_alive(session, router);
     }
 
+    fn on_iq_held(&self, session: &Session, iq: &Stanza, router: &Arc<Router>) {
+        self.push.handle_held_iq(session, iq, router);
+    }
+
     fn on_ended<'a>(&'a self, session: &'a Arc<Session>, _: &'a Arc<Router>) -> Answer<'a, ()> {
         self.on_hibernate(session);
         Answer::Now(())

@@ -13,6 +13,7 @@ use crate::push::news::{News, Topic};
 use crate::push::{Push, session_of};
 use crate::router::Router;
 use crate::router::hooks::RoomMessage;
+use crate::router::storable::forbids_storing;
 
 impl Push {
     /// Called on the room's task.
@@ -20,7 +21,8 @@ impl Push {
         if may_be_retraction(message.stanza) {
             self.retractions.record(message.room.clone(), router.now());
         }
-        let news = News::of(message.stanza, None, router.now());
+        // An absent member would not find a `<no-store/>` message in the archive.
+        let news = News::of(message.stanza, None, router.now()).filter(|_| !forbids_storing(message.stanza));
         if news.is_none() && !is_read_marker(message.stanza) {
             return;
         }
