@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use xmpp_core::{BareJid, ChildRef, Element, Jid, Type};
+use xmpp_core::{BareJid, ChildRef, Element, Jid, Stanza, Type, ns};
 
 use super::Room;
 use crate::archive::reference::may_be_retraction;
@@ -14,19 +14,18 @@ use crate::muc::{is_light, nick};
 use crate::router::forwarded;
 use crate::router::hooks::{RoomMembers, RoomMessage};
 use crate::router::storable::FORWARDED_MENTIONS;
+use crate::storage::{Saved, StoreError};
 use crate::xmpp_uri;
 
 /// Of one message.
 const MENTIONED: usize = 16;
+/// Limits the search of an offline queue. In a room with an archive the copy is on the first page.
+const QUEUE_PAGE: usize = 128;
+const QUEUE_PAGES: usize = 8;
 
 impl Room {
     pub(super) fn notify_concerned(&self, message: &Message) {
-        let is_mention = |child: &ChildRef| {
-            child.is("reference", "urn:xmpp:reference:0") || child.is("mention", "urn:xmpp:mentions:0")
-        };
-        let mentions = message.stanza.payload.children().filter(is_mention).take(MENTIONED);
-        let mentioned: BTreeSet<BareJid> =
-            mentions.filter_map(|mention| self.mentioned(&mention.element())).collect();
+        let mentioned = self.mentioned_in(message);
         let wants_mentions = |account: &&BareJid| {
             (self.affiliation_of(account) >= Affiliation::Member || self.has_seat(account))
                 && self.members.get(*account).is_none_or(|member| member.offline != Some(false))
@@ -92,6 +91,46 @@ impl Room {
             }
             drop(permit);
         });
+    }
+
+    /// Removes the forwarded copies of a retracted message from the offline queues of local accounts.
+    pub(super) async fn withdraw_mentions(&self, message: &Message) -> Result<(), StoreError> {
+        for jid in self.mentioned_in(message).iter().filter(|jid| self.router.is_served(jid.domain())) {
+            let Some(account) = self.router.accounts.find(jid).get().await? else { continue };
+            let mut after = message.mark.saved;
+            for _ in 0..QUEUE_PAGES {
+                let page = self.router.store.waiting(account.number, after, QUEUE_PAGE).await?;
+                if let Some(copy) = page.iter().find(|saved| self.is_forwarded_copy(saved, message)) {
+                    self.router.store.acknowledged(account.number, copy.id);
+                    break;
+                }
+                let Some(last) = page.last().filter(|_| page.len() == QUEUE_PAGE) else { break };
+                after = last.id;
+            }
+        }
+        Ok(())
+    }
+
+    fn is_forwarded_copy(&self, saved: &Saved, message: &Message) -> bool {
+        let notice = Stanza::read(&saved.stanza).ok().filter(|notice| notice.from == Some(self.jid.jid()));
+        let copy = notice.and_then(|notice| forwarded::unwrap("mentions", FORWARDED_MENTIONS, &notice));
+        let names_it = |id: Element| {
+            id.attribute("id").and_then(|id| self.router.stanza_ids.decode(self.number(), id))
+                == Some(message.mark.id())
+        };
+        copy.is_some_and(|copy| {
+            copy.payload
+                .children()
+                .any(|child| child.is("stanza-id", ns::STANZA_ID) && names_it(child.element()))
+        })
+    }
+
+    fn mentioned_in(&self, message: &Message) -> BTreeSet<BareJid> {
+        let is_mention = |child: &ChildRef| {
+            child.is("reference", "urn:xmpp:reference:0") || child.is("mention", "urn:xmpp:mentions:0")
+        };
+        let mentions = message.stanza.payload.children().filter(is_mention).take(MENTIONED);
+        mentions.filter_map(|mention| self.mentioned(&mention.element())).collect()
     }
 
     /// By a reference (XEP-0372) to an account or a nick, or as XEP-0513 names an account.

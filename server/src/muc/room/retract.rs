@@ -9,8 +9,8 @@ use crate::archive::reference::Reference;
 use crate::muc::log::Message;
 use crate::muc::store_away;
 use crate::muc::wire::{Entry, Request};
-use crate::storage::RoomWrite;
 use crate::storage::archive::{End, Filter};
+use crate::storage::{MessageId, RoomWrite};
 
 impl Room {
     pub(super) async fn retract(
@@ -59,10 +59,13 @@ impl Room {
 
     /// The message whose stanza id is the element's `id`.
     pub(super) async fn find_message(&self, naming: &Element) -> Result<Option<Message>, StanzaError> {
-        let Some(id) = naming.attribute("id").and_then(|id| self.router.stanza_ids.decode(self.number(), id))
-        else {
-            return Ok(None);
-        };
+        match naming.attribute("id").and_then(|id| self.router.stanza_ids.decode(self.number(), id)) {
+            Some(id) => self.message_with_id(id).await,
+            None => Ok(None),
+        }
+    }
+
+    async fn message_with_id(&self, id: MessageId) -> Result<Option<Message>, StanzaError> {
         let known = self
             .history
             .iter()
@@ -84,9 +87,15 @@ impl Room {
         let retracted = retracted.attr("stamp", date::format_utc(self.router.now()));
         for version in self.versions_of(message).await? {
             // An author does not cover a moderator's tombstone, nor anybody a retraction.
-            if !version.is_retraction {
-                self.write_tombstone(version.emptied, &retracted).await?;
+            if version.is_retraction {
+                continue;
             }
+            if self.record.config.forwards_mentions
+                && let Some(whole) = self.message_with_id(version.emptied.mark.id()).await?
+            {
+                self.withdraw_mentions(&whole).await.map_err(store_away)?;
+            }
+            self.write_tombstone(version.emptied, &retracted).await?;
         }
         Ok(())
     }
