@@ -3,6 +3,7 @@
 //! `parse` reads an address that may be another server's, and keeps a localpart or resource that PRECIS rejects. `new`,
 //! `with_resource` and the `prepare_*` functions create names, and are strict.
 
+mod alike;
 mod foreign;
 mod precis;
 mod prepare;
@@ -23,7 +24,6 @@ pub use foreign::conform_resource;
 pub use prepare::{prepare_domain, prepare_local, prepare_password, prepare_resource};
 pub use rules::LegacyAddresses;
 
-use precis::Unicode;
 use rules::Rules;
 
 /// The longest a part may be, in bytes after preparation (RFC 7622 sections 3.2 to 3.4).
@@ -32,6 +32,7 @@ pub const PART_MAX_BYTES: usize = 1023;
 /// A prepared address, with or without resource. A clone counts a reference.
 #[derive(Clone)]
 pub struct Jid {
+    /// A long address may be followed by fingerprints (`alike.rs`).
     text: Arc<str>,
     /// Where the domain begins: 0 without a local part.
     domain_at: u16,
@@ -117,7 +118,7 @@ impl Jid {
             text.extend_from_slice(prepare::resource(resource, rules)?.as_bytes());
         }
         let text = std::str::from_utf8(&text).map_err(|_| JidError::BadDomain)?;
-        Ok(Jid::from_parts(Arc::from(text), domain_at, bare_len))
+        Ok(Jid::from_parts(Arc::from(text), domain_at, bare_len).with_fingerprints())
     }
 
     /// Three parts of at most 1023 bytes and two separators fit in sixteen bits.
@@ -178,36 +179,8 @@ impl Jid {
         text.push_str(self.bare_str());
         text.push('/');
         text.push_str(&resource);
-        Ok(Jid::from_parts(Arc::from(text), usize::from(self.domain_at), usize::from(self.bare_len)))
-    }
-
-    /// Whether a ban or block of one address covers the other. It does if they are equal, or if they differ only in a part
-    /// that PRECIS rejects and whose case-folded forms are equal: such a part was not normalised.
-    #[inline]
-    pub fn is_alike(&self, other: &Jid) -> bool {
-        self == other || (!(self.as_str().is_ascii() && other.as_str().is_ascii()) && self.folds_to(other))
-    }
-
-    /// As [`Jid::is_alike`], for the bare addresses.
-    #[inline]
-    pub fn is_alike_bare(&self, other: &Jid) -> bool {
-        let (one, two) = (self.bare_str(), other.bare_str());
-        one == two || (!(one.is_ascii() && two.is_ascii()) && self.to_bare().folds_to(&other.to_bare()))
-    }
-
-    #[cold]
-    fn folds_to(&self, other: &Jid) -> bool {
-        let alike = |one: Option<&str>, other: Option<&str>, is_valid: fn(&str) -> bool| match (one, other) {
-            (Some(one), Some(other)) if one != other => {
-                foreign::are_alike(one, other) && !(is_valid(one) && is_valid(other))
-            }
-            _ => one == other,
-        };
-        self.domain() == other.domain()
-            && alike(self.local(), other.local(), |local| prepare::username(local, Rules::Stored).is_ok())
-            && alike(self.resource(), other.resource(), |resource| {
-                precis::opaque_string(resource, Unicode::Current).is_some()
-            })
+        let jid = Jid::from_parts(Arc::from(text), usize::from(self.domain_at), usize::from(self.bare_len));
+        Ok(jid.with_fingerprints())
     }
 
     /// The address with its domain in A-labels (`xn--`), for a server that knows itself only by that spelling. The result is

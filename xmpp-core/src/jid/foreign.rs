@@ -12,9 +12,6 @@ use unicode_normalization::UnicodeNormalization;
 
 use super::precis::{self, Unicode};
 
-/// Longer parts are not folded for a comparison, which runs for each entry of a block list and each stanza.
-const FOLDED_BYTES: usize = 96;
-
 /// Whether a localpart can be kept. It must not pass for another address, and is written into XML without escaping.
 pub fn is_local(local: &str) -> bool {
     let is_excluded = |character: char| {
@@ -29,11 +26,6 @@ pub fn is_local(local: &str) -> bool {
 /// Whether a resource can be kept.
 pub fn is_resource(resource: &str) -> bool {
     !resource.chars().any(is_control)
-}
-
-/// Whether two parts are the same but for case, compatibility forms and invisible characters, as they are to stringprep.
-pub fn are_alike(one: &str, other: &str) -> bool {
-    one.len().max(other.len()) <= FOLDED_BYTES && folded(one).eq(folded(other))
 }
 
 /// Removes from a resource the characters that OpaqueString rejects: `❤️` loses its variation selector. A valid resource
@@ -59,7 +51,9 @@ fn compatibility_jamo(jamo: char) -> Option<char> {
         .find(|letter| !is_invisible(*letter) && std::iter::once(*letter).nfkc().eq([jamo]))
 }
 
-fn folded(part: &str) -> impl Iterator<Item = char> {
+/// The form in which parts are equal that differ only in case, compatibility forms and invisible characters, as they are
+/// to stringprep.
+pub fn folded(part: &str) -> impl Iterator<Item = char> {
     let visible = part.chars().filter(|character| !is_invisible(*character));
     visible.nfkc().flat_map(char::to_lowercase).flat_map(case_fold_for_nfkc).nfkc()
 }

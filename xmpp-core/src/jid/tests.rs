@@ -213,3 +213,24 @@ fn lengths() {
     assert_eq!(parse(&format!("a@{}.example", "a".repeat(64))), Err(JidError::BadDomain));
     assert!(parse(&"é".repeat(100_000)).is_err());
 }
+
+#[test]
+fn kept_parts_of_any_length_are_alike_in_every_spelling() {
+    let jid = |text: String| Jid::parse(&text).unwrap();
+    for length in [1, 46, 47, 48, 500] {
+        let (small, capital) = ("ж".repeat(length), "Ж".repeat(length));
+        let banned = jid(format!("{small}♥@example.net"));
+        assert_eq!(banned.as_str(), format!("{small}♥@example.net"));
+        let sender = jid(format!("{capital}♥@example.net/{capital}"));
+        assert!(banned.is_alike_bare(&sender) && banned.is_alike(&sender.to_bare()), "{length}");
+        assert!(!banned.is_alike(&sender), "{length}");
+        assert!(!banned.is_alike(&jid(format!("{capital}♠@example.net"))), "{length}");
+
+        // Valid resources are case-sensitive.
+        let with = |resource: &str| jid(format!("anna@example.net/{resource}"));
+        assert!(!with(&small).is_alike(&with(&capital)), "{length}");
+        assert!(with(&small).is_alike(&with(&format!("{capital}\u{200b}"))), "{length}");
+    }
+    let padded = jid(format!("An{}na@example.net", "\u{200b}".repeat(300)));
+    assert!(jid("anna@example.net".to_owned()).is_alike(&padded));
+}
