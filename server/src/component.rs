@@ -9,7 +9,7 @@ use cluster::{Presence, SessionId};
 use tokio::sync::oneshot;
 use tokio::time::{Instant, sleep, timeout};
 use xmpp_core::s2s::Pair;
-use xmpp_core::{Condition, Frame, Jid, Malformed, StreamCondition, StreamError, component, ns};
+use xmpp_core::{Frame, Jid, Malformed, StanzaError, StreamCondition, StreamError, component, ns};
 
 use crate::config::{Component, Config, Several};
 use crate::random::random_id;
@@ -137,7 +137,8 @@ impl Components {
         xml.allow_stanzas(&config);
         let host =
             config.hosts_of(component).iter().chain(&config.general.hosts).next().unwrap_or(&component.name);
-        let pair = Pair { ours: host.jid(), theirs: component.name.jid() };
+        let host = host.jid();
+        let pair = Pair { ours: host.clone(), theirs: component.name.jid() };
         let (detached, ended) = oneshot::channel();
         let mut exchange =
             Exchange::new(router.clone(), xml, StreamKind::Component, Some(route.address.clone()));
@@ -147,7 +148,7 @@ impl Components {
         let Err(end) = tokio::select! {
             biased;
             never = self.tend(component, route, &control) => Ok(never),
-            ended = self.read(component, &mut exchange) => ended,
+            ended = self.read(component, &host, &mut exchange) => ended,
         };
         let end = exchange.finish(end).await;
         tracing::info!(name = %component.name, "a component is gone: {end}");
@@ -163,9 +164,16 @@ impl Components {
         tokio::join!(router.end_route(route), exchange.xml.disconnect());
     }
 
-    async fn read(&self, component: &Component, exchange: &mut Exchange) -> Result<Infallible, StreamEnd> {
+    /// `host` is the sender of errors for stanzas that have no valid recipient.
+    async fn read(
+        &self,
+        component: &Component,
+        host: &Jid,
+        exchange: &mut Exchange,
+    ) -> Result<Infallible, StreamEnd> {
         let name = component.name.jid();
-        let unknown = || StreamError::new(StreamCondition::UnsupportedStanzaType);
+        let unknown =
+            || StreamEnd::fault(StreamCondition::UnsupportedStanzaType, "expected a message, presence or IQ");
         let forged =
             || StreamEnd::fault(StreamCondition::InvalidFrom, format!("'from' is no address of {name}"));
         loop {
@@ -173,16 +181,26 @@ impl Components {
                 Some(Frame::Stanza(stanza)) => (stanza, None),
                 Some(Frame::Element(element)) => (forwarded::as_stanza(&element).ok_or_else(unknown)?, None),
                 // A gateway makes addresses of foreign names: the error goes to the gateway itself.
-                Some(Frame::Malformed(Malformed { stanza, condition, .. })) => (stanza, Some(condition)),
+                Some(Frame::Malformed(Malformed { stanza, condition, fault })) => {
+                    (stanza, Some((condition, fault)))
+                }
                 _ => continue,
             };
             let from = stanza.from.get_or_insert_with(|| name.clone()).domain();
             if from != name.as_str() && !self.is_below(component, from) {
                 return Err(forged());
             }
-            match refusal.or(stanza.to.is_none().then_some(Condition::BadRequest)) {
-                Some(condition) => exchange.refuse(&stanza, condition),
-                None => exchange.submit(stanza, None),
+            if refusal.is_none() && stanza.to.is_some() {
+                exchange.submit(stanza, None);
+                continue;
+            }
+            // XEP-0114 section 3: every stanza has both addresses.
+            stanza.to.get_or_insert_with(|| host.clone());
+            match refusal {
+                Some((condition, fault)) => {
+                    exchange.refuse_malformed(&Malformed { stanza, condition, fault })
+                }
+                None => exchange.refuse(&stanza, &StanzaError::bad_request().with_text("'to' is missing")),
             }
         }
     }
@@ -211,15 +229,19 @@ impl Components {
             let is_replaced = known.contains(&route.session) && known.last() != Some(&route.session);
             let end = match self.config().component(&component.name).filter(|now| now.name == component.name)
             {
-                None => Some(StreamCondition::HostGone),
-                Some(now) if now.secret != component.secret => Some(StreamCondition::NotAuthorized),
-                Some(now) if now.several == Several::Replace && is_replaced => {
-                    Some(StreamCondition::Conflict)
+                None => Some((StreamCondition::HostGone, "the component was removed from the configuration")),
+                Some(now) if now.secret != component.secret => {
+                    Some((StreamCondition::NotAuthorized, "the component's secret was changed"))
                 }
-                Some(_) => route.has_signal(Signal::End).then_some(StreamCondition::SystemShutdown),
+                Some(now) if now.several == Several::Replace && is_replaced => {
+                    Some((StreamCondition::Conflict, "replaced by a new connection of the component"))
+                }
+                Some(_) => route
+                    .has_signal(Signal::End)
+                    .then_some((StreamCondition::SystemShutdown, "the server is shutting down")),
             };
-            if let Some(condition) = end.filter(|_| !control.is_closing()) {
-                control.close(Some(condition.into()));
+            if let Some((condition, text)) = end.filter(|_| !control.is_closing()) {
+                control.close(Some(StreamError::new(condition).with_text(text)));
             }
             self.router.fill_route(route).await;
             if is_flowing == route.queue(|queue| queue.is_crowded()) {

@@ -181,7 +181,10 @@ fn is_temporary_error(stanza: &Stanza) -> bool {
 fn stream_error(end: End, reason: Option<String>) -> Option<StreamError> {
     match end {
         End::Closed | End::Failed | End::Lost => None,
-        End::Replaced => Some(StreamError::new(StreamCondition::Conflict)),
+        End::Replaced => Some(
+            StreamError::new(StreamCondition::Conflict)
+                .with_text("replaced by a new session with the same resource"),
+        ),
         End::Kicked => {
             let error = StreamError::new(StreamCondition::PolicyViolation);
             let text = reason.map_or(Cow::Borrowed("the session was ended by an operator"), Cow::Owned);
@@ -200,7 +203,9 @@ fn stream_error(end: End, reason: Option<String>) -> Option<StreamError> {
         End::RolledBack => {
             Some(StreamError::new(StreamCondition::Reset).with_text("recent changes of the roster were lost"))
         }
-        End::HostGone => Some(StreamError::new(StreamCondition::HostGone)),
+        End::HostGone => {
+            Some(StreamError::new(StreamCondition::HostGone).with_text("the domain is no longer served"))
+        }
         End::Shutdown => Some(StreamError::new(StreamCondition::SystemShutdown)),
     }
 }

@@ -182,7 +182,7 @@ impl Reader {
                     && (from.is_bare() || self.scanner.is_framed()))
         };
         if stanza.from.as_ref().is_some_and(|from| !own(from)) {
-            return Err(StreamError::new(StreamCondition::InvalidFrom));
+            return Err(invalid_from());
         }
         stanza.from = Some(self.session.jid.clone());
         if stanza.lang.is_none() {
@@ -239,7 +239,7 @@ impl Reader {
     async fn malformed(&mut self, mut malformed: Malformed) -> Result<(), StreamError> {
         self.router.metrics.stanza_in(malformed.stanza.kind);
         if malformed.fault == Fault::From {
-            return Err(StreamError::new(StreamCondition::InvalidFrom));
+            return Err(invalid_from());
         }
         self.session.inbound.until_empty().await;
         malformed.stanza.from = Some(self.session.jid.clone());
@@ -281,7 +281,8 @@ impl Reader {
     async fn enable(&mut self, element: &Element) -> Result<(), StreamError> {
         if self.session.inbound.is_managed() {
             // XEP-0198 section 3: a second <enable/>.
-            return Err(StreamError::new(StreamCondition::PolicyViolation));
+            return Err(StreamError::new(StreamCondition::PolicyViolation)
+                .with_text("stream management is already enabled"));
         }
         self.session.inbound.until_empty().await;
         let enable = super::resume::enable(
@@ -311,4 +312,9 @@ impl Reader {
         self.session.end(End::Failed);
         Stop::Ended
     }
+}
+
+#[cold]
+fn invalid_from() -> StreamError {
+    StreamError::new(StreamCondition::InvalidFrom).with_text("'from' is not the JID of this session")
 }

@@ -138,8 +138,8 @@ impl Exchange {
     }
 
     /// Answers a stanza that cannot be routed. The stream goes on, for it carries those of others too.
-    pub fn refuse(&mut self, stanza: &Stanza, condition: Condition) {
-        self.answer_with_error(stanza.error_reply(&StanzaError::new(condition)), condition);
+    pub fn refuse(&mut self, stanza: &Stanza, error: &StanzaError) {
+        self.answer_with_error(stanza.error_reply(error), error.condition);
     }
 
     /// As `refuse`, with a text that names the fault.

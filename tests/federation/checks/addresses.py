@@ -11,6 +11,7 @@ from checks.components import GATE
 from checks.peers import join
 from checks.rooms import OPEN, say
 from clients import client
+from devices import has
 from servers import Ejabberd, Meerkat, Prosody, meerkats
 from wire import JOIN, Scripted, Wire, chat, header
 
@@ -167,6 +168,21 @@ async def names_of_a_gateway_are_kept_and_stored():
 @long
 async def names_of_a_gateway_pass_between_nodes():
     await gateway_names(3)
+
+
+@short
+async def a_component_learns_what_is_wrong_with_a_stanza():
+    server = await Meerkat(GATE).start()
+    host, room = server.domain, f"hall@conference.{server.domain}"
+    gate = await handshake(server, f"gate.{host}")
+    for stanza, sender, *parts in (
+        (f"<message to='a b@{host}'/>", host, "jid-malformed", "is not a valid JID"),
+        (f"<iq type='get' id='1' to='juliet@{host}/'>{PING}</iq>", f"juliet@{host}", "jid-malformed", "the resource"),
+        (f"<presence to='{room}/'>{JOIN}</presence>", room, "protocol/muc'", "the nick is empty"),
+        (f"<message from='a b@gate.{host}' to='juliet@{host}'/>", f"juliet@{host}", "jid-malformed", "is not a valid JID"),
+        ("<message/>", host, "bad-request", "is missing"),
+    ):
+        has(await gate.ask(stanza, "</error>.*</(message|iq|presence)>"), f"from='{sender}'", f"to='gate.{host}'", *parts)
 
 
 @short
