@@ -1,4 +1,4 @@
-//! Questions to DNS: SRV records, addresses, and answers that a trusted resolver has validated.
+//! DNS queries: SRV records, addresses, and answers that a trusted resolver has validated.
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::time::Duration;

@@ -12,6 +12,8 @@ use rustls::server::ParsedCertificate;
 use rustls::{CertificateError, DigitallySignedStruct, Error, RootCertStore, SignatureScheme};
 use rustls_pki_types::{CertificateDer, ServerName, UnixTime};
 
+use crate::tls::is_pinned;
+
 #[derive(Debug)]
 pub struct PinningVerifier {
     roots: Arc<RootCertStore>,
@@ -23,17 +25,6 @@ impl PinningVerifier {
         let roots = Arc::new(roots);
         let webpki = WebPkiServerVerifier::builder_with_provider(roots.clone(), provider).build()?;
         Ok(PinningVerifier { roots, webpki })
-    }
-
-    /// Compares subject and public key. The handshake proves that the server holds the private key, with which it could
-    /// issue itself any certificate, unless the trust anchor has name constraints.
-    fn is_pinned(&self, certificate: &CertificateDer<'_>) -> bool {
-        let mut own = RootCertStore::empty();
-        own.add(certificate.clone()).is_ok()
-            && own
-                .roots
-                .iter()
-                .any(|anchor| anchor.name_constraints.is_none() && self.roots.roots.contains(anchor))
     }
 }
 
@@ -47,7 +38,7 @@ impl ServerCertVerifier for PinningVerifier {
         now: UnixTime,
     ) -> Result<ServerCertVerified, Error> {
         match self.webpki.verify_server_cert(end_entity, intermediates, name, ocsp, now) {
-            Err(_) if self.is_pinned(end_entity) => verify_pinned(end_entity, name, now),
+            Err(_) if is_pinned(&self.roots, end_entity) => verify_pinned(end_entity, name, now),
             verified => verified,
         }
     }

@@ -31,7 +31,7 @@ pub use any_certificate::AnyCertificate;
 pub use choice::ascii;
 pub use error::{AcceptError, CertificateError, CertificateFault};
 pub use examine::{examine, system_roots};
-pub use trust::{Distrust, PeerCertificate, Trust, read_roots};
+pub use trust::{Distrust, PeerCertificate, Trust, is_pinned, read_roots};
 
 use crate::config::{self, Domain};
 use choice::{Choice, Maker};

@@ -62,7 +62,12 @@ impl Trust {
         let expires = parsed.validity().not_after.timestamp();
         let now = UnixTime::now();
         let issuer = printable(&parsed.issuer().to_string());
-        let chain = self.verify_chain(der, intermediates, now).map_err(|error| match error {
+        let is_current = (from..=expires).contains(&(now.as_secs() as i64));
+        let verified = match self.verify_chain(der, intermediates, now) {
+            Err(_) if is_current && is_pinned(self.roots(), der) => Ok(()),
+            verified => verified,
+        };
+        let chain = verified.map_err(|error| match error {
             _ if expires < now.as_secs() as i64 => Distrust::Expired(expires),
             _ if from > now.as_secs() as i64 => Distrust::NotYetValid(from),
             _ if parsed.issuer() == parsed.subject() => Distrust::SelfSigned,
@@ -79,6 +84,10 @@ impl Trust {
         Ok(PeerCertificate { der: der.clone(), chain, names, xmpp_names, expires, key_hash, description })
     }
 
+    fn roots(&self) -> &Arc<RootCertStore> {
+        self.0.get_or_init(|| Arc::new(system_roots()))
+    }
+
     /// A key usage of servers is as good as one of clients, on either side: public authorities issue no other.
     fn verify_chain(
         &self,
@@ -86,7 +95,7 @@ impl Trust {
         intermediates: &[CertificateDer<'_>],
         now: UnixTime,
     ) -> Result<(), rustls::Error> {
-        let roots = self.0.get_or_init(|| Arc::new(system_roots()));
+        let roots = self.roots();
         let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
         let algorithms = provider.signature_verification_algorithms.all;
         verify_server_cert_signed_by_trust_anchor(&der.try_into()?, roots, intermediates, now, algorithms)
@@ -153,6 +162,15 @@ impl fmt::Display for Distrust {
             Distrust::Invalid(why) => write!(f, "is not valid ({why})"),
         }
     }
+}
+
+/// Whether the certificate has the subject and public key of a trust anchor. webpki rejects such a certificate if it is
+/// marked as a CA, as `openssl req -x509` does. The handshake proves that the peer holds the private key, with which it could
+/// issue itself any certificate, unless the trust anchor has name constraints.
+pub fn is_pinned(roots: &RootCertStore, certificate: &CertificateDer<'_>) -> bool {
+    let mut own = RootCertStore::empty();
+    own.add(certificate.clone()).is_ok()
+        && own.roots.iter().any(|anchor| anchor.name_constraints.is_none() && roots.roots.contains(anchor))
 }
 
 pub fn read_roots(file: &Path) -> Result<RootCertStore, String> {

@@ -26,6 +26,18 @@ async def a_failed_query_for_direct_tls_does_not_prevent_the_fallback():
     assert unknown.calls == 0
 
 
+@short
+async def a_partners_self_signed_certificate_is_its_own_ca():
+    server, partner, stranger = Meerkat(), Scripted(self_signed=True), Scripted(self_signed=True)
+    settings = server.folder / "meerkat.toml"
+    settings.write_text(settings.read_text().replace(str(lab.CA), str(partner.pem)))
+    await asyncio.gather(server.start(), partner.start(), stranger.start())
+    juliet = await client(server)
+    juliet.send(chat(partner.jid, "hello"))
+    await (await partner.stream()).expect("<body>hello")
+    await juliet.ask(stranger.domain, PING, "its certificate is self-signed")
+
+
 async def with_version_1(server, strict, key, tls):
     peer = Scripted()
     lab.shell(f"openssl req {key} -keyout {peer.pem} -subj /CN={peer.domain} -out {peer.pem}.csr && "
