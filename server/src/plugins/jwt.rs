@@ -4,6 +4,8 @@ mod token;
 
 use std::time::{Duration, SystemTime};
 
+use base64::Engine;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use bytes::Bytes;
 use hyper::Request;
 use jsonwebtoken::DecodingKey;
@@ -16,7 +18,7 @@ use crate::config::JwtDirectory;
 use crate::http_client::HttpClient;
 use crate::storage::authenticator::{Authenticator, Identified};
 use crate::storage::{StoreError, StoreFut};
-use token::{Rejection, Token};
+use token::{Rejection, Token, identifier};
 
 /// The keys are fetched anew after so long; for a key that is not among them, or after a failure, sooner.
 const FRESH: Duration = Duration::from_secs(600);
@@ -47,7 +49,7 @@ impl Jwt {
     async fn public_keys(&self, token: &Token<'_>) -> Result<Vec<DecodingKey>, StoreError> {
         let Some(url) = &self.settings.jwks_url else { return Ok(Vec::new()) };
         let fits = |key: &&Jwk| {
-            (token.key_id.is_none() || key.common.key_id == token.key_id)
+            (token.key_id.is_none() || key.common.key_id.is_none() || key.common.key_id == token.key_id)
                 && key
                     .common
                     .key_algorithm
@@ -76,7 +78,7 @@ impl Jwt {
             self.client.send(Request::get(url), Bytes::new()).await.map_err(|error| error.to_string())?;
         let set: Value = serde_json::from_slice(&body).unwrap_or_default();
         let keys = set["keys"].as_array().ok_or("the answer is no set of keys")?;
-        Ok(keys.iter().filter_map(|key| serde_json::from_value(key.clone()).ok()).collect())
+        Ok(keys.iter().cloned().filter_map(parse_key).collect())
     }
 
     /// The shared secret verifies only HMAC signatures, and public keys only the others.
@@ -86,6 +88,26 @@ impl Jwt {
         }
         Ok(self.settings.secret.iter().map(|own| DecodingKey::from_secret(own.reveal().as_bytes())).collect())
     }
+}
+
+/// Accepts what providers publish in spite of RFC 7518: padded or standard base64, a numeric `kid`, and the leading zero that
+/// Java adds to a modulus (section 6.3.1.1).
+fn parse_key(mut key: Value) -> Option<Jwk> {
+    for (name, value) in key.as_object_mut()? {
+        match name.as_str() {
+            "kid" => *value = identifier(value).into(),
+            "n" | "e" | "x" | "y" => {
+                // The members of other key types may be present as null.
+                let Some(text) = value.as_str() else { continue };
+                let text = text.trim_end_matches('=').replace('+', "-").replace('/', "_");
+                let bytes = URL_SAFE_NO_PAD.decode(text).ok()?;
+                let number = bytes.strip_prefix(&[0]).filter(|_| name == "n").unwrap_or(&bytes);
+                *value = URL_SAFE_NO_PAD.encode(number).into();
+            }
+            _ => {}
+        }
+    }
+    serde_json::from_value(key).ok()
 }
 
 impl Authenticator for Jwt {

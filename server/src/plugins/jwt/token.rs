@@ -149,7 +149,7 @@ fn decode(part: &str) -> Result<Value, Rejection> {
 }
 
 /// Some issuers write database ids as JSON numbers.
-fn identifier(value: &Value) -> Option<String> {
+pub fn identifier(value: &Value) -> Option<String> {
     value.as_str().map(str::to_owned).or_else(|| value.as_u64().map(|number| number.to_string()))
 }
 
