@@ -4,6 +4,7 @@
 pub mod external;
 mod import;
 mod keys;
+mod recheck;
 mod rows;
 mod secrets;
 mod table;

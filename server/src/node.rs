@@ -335,6 +335,7 @@ impl Node {
         self.cold.iter().for_each(|cold| self.tend(cold));
         self.events.iter().for_each(Events::start);
         tokio::spawn(self.tls.clone().watch());
+        tokio::spawn(self.directory.clone().recheck_sessions());
         tokio::spawn(self.clone().end_when_out());
         tokio::spawn(self.clone().watch_store());
         tokio::spawn(self.clone().keep_expiry_clock());

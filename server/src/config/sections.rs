@@ -193,6 +193,9 @@ settings! {
         new sasl2: bool = true;
         /// Where passwords are checked: "internal", "http", "ldap" or "jwt"; or "anonymous", for guests (docs/login.md).
         restart directory: DirectoryKind = DirectoryKind::Internal;
+        /// With the "ldap" and "http" backends, the interval between checks of the accounts that have sessions; or "none".
+        /// A disabled or deleted account loses its sessions and push registrations.
+        restart recheck_seconds: Limit = Limit::AtMost(3_600), in 1..=604_800;
         /// Rounds of PBKDF2 for passwords that are set from now on.
         now scram_iterations: u32 = 10_000, in 4_096..=10_000_000;
         /// Failed attempts after which a stream is closed.

@@ -150,6 +150,9 @@ impl Authenticator for Ldap {
             // A bind without a password succeeds (RFC 4513 section 5.1.2).
             let Some(user) = user.filter(|_| !secret.is_empty()) else { return Ok(None) };
             let outcome = self.check(user, domain, Some(secret)).await.map_err(unavailable)?;
+            if outcome == Outcome::Disabled {
+                tracing::info!(user, domain, "login rejected: the LDAP entry is disabled");
+            }
             Ok(Identified::by_password(user, domain).filter(|_| outcome == Outcome::Accepted))
         })
     }

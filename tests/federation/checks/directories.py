@@ -14,7 +14,7 @@ from aiohttp import web
 import lab
 from checks import long, short
 from clients import client
-from devices import Device, attribute, has
+from devices import BIND, Device, attribute, has
 from servers import Meerkat
 from wire import JOIN, SM, chat, context
 
@@ -126,6 +126,34 @@ async def a_web_service_checks_passwords():
     has(await juliet.by_token(), EXPIRED)
     await service.cleanup()
     has(await juliet.by_password(), LATER)
+
+
+@short
+async def a_disabled_account_loses_its_sessions_and_push():
+    users, queries, is_up = {"romeo", "juliet", "nurse"}, [], True
+
+    async def answer(request):
+        queries.append(user := (await request.post())["user"])
+        return web.json_response(user in users) if is_up else web.Response(status=503)
+
+    server = await with_http((await web_service(answer))[0], "auth.recheck_seconds = 1").start()
+    romeo, juliet, nurse = phones = [Device(server, user) for user in ("romeo", "juliet", "nurse")]
+    for phone in phones:
+        has(await phone.by_password(), "<bound")
+    await juliet.ask("<enable xmlns='urn:xmpp:push:0' jid='push.elsewhere.example' node='phone'/>")
+    # Only a device with a push registration may hibernate for three days.
+    has(await juliet.by_password(), "max='259200'")
+    juliet.wire.abort()
+    is_up = False
+    queries.clear()
+    await lab.until(lambda: "romeo" in queries, "a check during the outage")
+
+    is_up, users = True, {"romeo"}
+    await nurse.wire.expect("<policy-violation.*the account is disabled")
+    await lab.until(lambda: server.log().count("closed the sessions of an account") == 2, server.log)
+    has(await romeo.ask("<ping xmlns='urn:xmpp:ping'/>", server.domain, "get"), "type='result'")
+    users.add("juliet")
+    has(await juliet.by_password(inline=f"<resume {SM} h='0' previd='{juliet.previd}'/>{BIND}"), "<failed", "<bound", "max='600'")
 
 
 @short
@@ -248,12 +276,15 @@ async def disabled_ldap_accounts_lose_their_tokens():
                "normal": "userAccountControl: 512\naccountExpires: 9223372036854775807\nnsAccountLock: false",
                "lasting": "accountExpires: 0"}
     slapd = await Slapd().start(dict.fromkeys(disabled | enabled, ""))
-    server, lenient = await with_ldap(slapd.url).start(), await with_ldap(slapd.url, "auth.ldap.refuse_disabled = false").start()
+    server = await with_ldap(slapd.url, "auth.recheck_seconds = 1").start()
+    lenient = await with_ldap(slapd.url, "auth.ldap.refuse_disabled = false").start()
     phones, kept = [Device(server, user) for user in disabled | enabled], Device(lenient, "locked")
     for phone in (*phones, kept):
         has(await phone.by_password(), "<token")
     await slapd.start(disabled | enabled)
     for phone in phones:
+        if phone.user in disabled:
+            await phone.wire.expect("the account is disabled")
         has(await phone.by_token(), EXPIRED if phone.user in disabled else "<bound")
         if phone.user in disabled:
             has(await phone.by_password(), WRONG)
@@ -336,6 +367,25 @@ async def tokens_of_real_providers_are_accepted():
         has(await romeo.by_password(token), "<bound")
         has(await romeo.by("OAUTHBEARER", f"n,,\1auth=Bearer {token}\1\1"), "<bound")
     has(await Device(server, "42").by_password(signed_token(sub=42)), "<bound")
+
+
+@short
+async def key_sets_of_real_providers_are_accepted():
+    def encode(data):
+        return base64.urlsafe_b64encode(data).decode().rstrip("=")
+
+    async def log_in(members):
+        async def keys(_):
+            return web.json_response({"keys": [{"kty": "RSA", "n": encode(modulus), "e": "AQAB", **members}]})
+
+        url, _ = await web_service(keys)
+        server = Meerkat(f'auth.directory = "jwt"\nauth.jwt = {{ jwks_url = "{url}", issuer = "us", audience = "chat" }}')
+        has(await Device(await server.start(), "romeo").by_password(f"{signed}.{encode(signature)}"), "<bound")
+
+    modulus = bytes.fromhex(lab.shell("openssl genrsa -out jwks.key && openssl rsa -in jwks.key -noout -modulus").split("=")[1])
+    signed = signed_token({"alg": "RS256", "kid": "7"}, iss="us", aud="chat").rpartition(".")[0]
+    signature = subprocess.check_output(["openssl", "sha256", "-sign", lab.FOLDER / "jwks.key"], input=signed.encode())
+    await asyncio.gather(log_in({"kid": 7, "n": base64.b64encode(b"\0" + modulus).decode()}), log_in({"x": None, "y": None}))
 
 
 @short

@@ -1,0 +1,55 @@
+//! Closes the sessions of accounts that an authentication backend has deleted or disabled.
+//!
+//! Only a login consults the backend, and a session can outlast it indefinitely: connected, or hibernating with push.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Duration;
+
+use xmpp_core::BareJid;
+
+use super::{Directory, DirectoryError, Done};
+use crate::push;
+
+const REASON: &str = "the account is disabled or deleted";
+
+impl Directory {
+    /// Checks the accounts that have sessions on this node, until the server stops. It sends one query at a time, so that
+    /// logins are not delayed.
+    pub async fn recheck_sessions(self: Arc<Self>) {
+        let seconds = self.config.load().auth.recheck_seconds.at_most();
+        let Some(seconds) = seconds.filter(|_| self.has_external()) else { return };
+        loop {
+            tokio::time::sleep(Duration::from_secs(seconds)).await;
+            let Ok(accounts) = self.external_accounts_with_sessions() else { return };
+            for jid in accounts {
+                // An outage closes nothing.
+                if let Err(error) = self.recheck(&jid).await {
+                    tracing::debug!(%jid, %error, "failed to recheck an account");
+                }
+            }
+        }
+    }
+
+    fn external_accounts_with_sessions(&self) -> Result<BTreeSet<BareJid>, DirectoryError> {
+        let sessions = self.router()?.sessions.all();
+        let accounts = sessions.iter().map(|session| session.jid.bare());
+        Ok(accounts.filter(|jid| !self.is_internal(jid.domain())).collect())
+    }
+
+    async fn recheck(&self, jid: &BareJid) -> Done {
+        if !self.is_withdrawn(jid).await? {
+            return Ok(());
+        }
+        let router = self.router()?;
+        let sessions = router.sessions_of(jid);
+        let Some(owner) = sessions.first().map(|session| session.account) else { return Ok(()) };
+        // Push notifications can carry messages. They stop first, because a closed session's queue would trigger them.
+        let unregistered = push::change(&router, jid, owner, &|record| record.remove(|_| true)).await;
+        for session in &sessions {
+            session.kick(Some(REASON));
+        }
+        tracing::info!(%jid, "closed the sessions of an account that is disabled or deleted in its backend");
+        unregistered.map_err(DirectoryError::Store)
+    }
+}
