@@ -17,6 +17,8 @@ use super::error::CertificateFault;
 
 /// Far more than a bundle of all public CAs.
 const BUNDLE_MAX_BYTES: u64 = 16 << 20;
+/// Shorter than a line of base64.
+const WORD_MAX_BYTES: usize = 40;
 const DASHES: &str = "-----";
 const BEGIN: &str = "-----BEGIN";
 const END: &str = "-----END";
@@ -122,6 +124,10 @@ fn sections(text: &str) -> Result<Vec<Section<'_>>, CertificateFault> {
     while let Some((before, begun)) = rest.split_once(BEGIN) {
         check_between_sections(before, line)?;
         line += before.matches('\n').count();
+        if is_mentioned(before, begun) {
+            rest = begun;
+            continue;
+        }
         let damaged = |what: &str| CertificateFault::NotPem(format!("the section at line {line} {what}"));
         let (label, begun) = split_label(begun).ok_or_else(|| damaged("has a damaged BEGIN line"))?;
         let (body, ended) = begun
@@ -149,9 +155,24 @@ fn split_label(text: &str) -> Option<(&str, &str)> {
     is_label.then_some((label.trim(), rest))
 }
 
+/// Whether a BEGIN marker is only quoted by a comment: other text precedes it on its line, and no base64 follows it.
+fn is_mentioned(before: &str, after: &str) -> bool {
+    let body = after.split(DASHES).nth(1).unwrap_or_default();
+    !last_line(before).is_empty()
+        && body.split(|character| !is_base64(character)).all(|word| word.len() <= WORD_MAX_BYTES)
+}
+
+fn last_line(text: &str) -> &str {
+    text.rsplit('\n').next().unwrap_or_default().trim()
+}
+
+fn is_base64(character: char) -> bool {
+    character.is_ascii_alphanumeric() || "+/=".contains(character)
+}
+
 /// Whether only comment signs precede a BEGIN marker on its line. A CA that was commented out must not be trusted again.
 fn is_commented_out(before: &str) -> bool {
-    let start = before.rsplit('\n').next().unwrap_or_default().trim();
+    let start = last_line(before);
     !start.is_empty() && start.chars().all(|character| "#;/ \t".contains(character))
 }
 
@@ -191,9 +212,7 @@ impl Section<'_> {
         let mut base64 = self.body.replace("\\n", "").replace("\\r", "");
         base64.retain(|character| !character.is_ascii_whitespace());
         STANDARD_NO_PAD.decode(base64.trim_end_matches('=')).map_err(|_| {
-            let is_foreign =
-                |character: &char| !character.is_ascii_alphanumeric() && !"+/=".contains(*character);
-            let what = match base64.chars().find(is_foreign) {
+            let what = match base64.chars().find(|character| !is_base64(*character)) {
                 Some(character) => format!("contains {character:?}, which is not base64"),
                 None => "has missing or extra characters".to_owned(),
             };

@@ -24,6 +24,10 @@ fn variants(first: &str, second: &str) -> Vec<(&'static str, Vec<u8>)> {
         ("UTF-16", utf16(&clean, u16::to_be_bytes)),
         ("mixed encodings", [utf16(first, u16::to_le_bytes), second.into()].concat()),
         (
+            "quoted markers",
+            format!("# From -----BEGIN CERTIFICATE----- to -----END CERTIFICATE-----\n{first}Next: -----BEGIN\n{second}").into(),
+        ),
+        (
             "comments",
             [b"# M\xfcnchen".as_slice(), first.as_bytes(), b"subject=CN = a\n", second.as_bytes()].concat(),
         ),
