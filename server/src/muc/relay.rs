@@ -5,6 +5,7 @@ use std::sync::Arc;
 use xmpp_core::{Element, Jid, Stanza, StanzaError, Type, ns};
 
 use super::{Rooms, busy};
+use crate::percent;
 use crate::router::Router;
 use crate::router::hooks::{IqResult, RoutedStanza};
 
@@ -14,19 +15,26 @@ impl Rooms {
         let Ok(permit) = self.relays.clone().try_acquire_owned() else {
             return router.reply(&routed, Err(busy("too many requests wait for occupants"))).await;
         };
+        let is_pep = reads_pep(&routed.stanza);
+        let is_filtered =
+            is_pep || (routed.stanza.payload.has_ns(ns::VCARD) && !self.is_non_anonymous(&from));
         let router = router.clone();
         tokio::spawn(async move {
-            let is_pep = reads_pep(&routed.stanza);
             let to = if is_pep { to.to_bare() } else { to };
             let answer =
                 router.send_and_wait(routed.stanza.clone().with_from(from).with_to(to.clone())).await;
             drop(permit);
             let result = match answer.ok_or_else(StanzaError::remote_server_timeout).and_then(result_of) {
-                Ok(Some(published)) if is_pep => anonymized(published, &to).map(Some),
+                Ok(Some(published)) if is_filtered => anonymized(published, &to).map(Some),
                 other => other,
             };
             router.reply(&routed, result).await;
         });
+    }
+
+    fn is_non_anonymous(&self, occupant: &Jid) -> bool {
+        let replica = self.replicas.lock().get(&occupant.bare()).cloned();
+        replica.is_some_and(|replica| replica.state.lock().is_non_anonymous())
     }
 }
 
@@ -46,28 +54,41 @@ fn result_of(answer: Stanza) -> IqResult {
     }
 }
 
-/// Removes the `publisher` of each item, and withholds whatever still contains the account's JID, such as a post that names
-/// its author.
+/// Removes the `publisher` of each item and the JID of a vCard, and withholds whatever still contains the account's JID,
+/// such as a post that names its author.
 fn anonymized(answer: Element, account: &Jid) -> Result<Element, StanzaError> {
-    let in_uri = account.as_str().replace('@', "%40");
-    let hides_account = |element: &Element| {
-        let xml = element.to_xml().to_lowercase();
-        !xml.contains(account.as_str()) && !xml.contains(&in_uri)
-    };
     let without_publisher = |item: &Element| {
         Element::new("item", ns::PUBSUB)
             .attr_opt("id", item.attribute("id"))
-            .children(item.elements().cloned())
+            .children(item.elements().map(|payload| without_own_jid(payload, account)))
     };
     let answer = match answer.find("items", ns::PUBSUB) {
         Some(items) => Element::new("pubsub", ns::PUBSUB)
             .child(
                 Element::new("items", ns::PUBSUB)
                     .attr_opt("node", items.attribute("node"))
-                    .children(items.elements().map(without_publisher).filter(hides_account)),
+                    .children(items.elements().map(without_publisher).filter(|item| !reveals(item, account))),
             )
             .children(answer.find("set", ns::RSM).cloned()),
-        None => answer,
+        None => without_own_jid(&answer, account),
     };
-    Some(answer).filter(hides_account).ok_or_else(StanzaError::service_unavailable)
+    Some(answer).filter(|answer| !reveals(answer, account)).ok_or_else(StanzaError::service_unavailable)
+}
+
+/// A vCard loses only the properties that name the account, so that its photo and its nickname are still shown.
+fn without_own_jid(payload: &Element, account: &Jid) -> Element {
+    if ![ns::VCARD, ns::VCARD4].contains(&payload.ns()) {
+        return payload.clone();
+    }
+    let is_kept = |property: &&Element| property.name() != "JABBERID" && !reveals(property, account);
+    Element::new(payload.name(), payload.ns()).children(payload.elements().filter(is_kept).cloned())
+}
+
+/// Whether the JID occurs in the element in any case, also percent-encoded as in a URI (RFC 5122 section 2.2).
+fn reveals(element: &Element, account: &Jid) -> bool {
+    let xml = element.to_xml();
+    let is_in = |text: &str| text.to_lowercase().contains(account.as_str());
+    let words = xml.split(|letter: char| letter.is_whitespace() || "<>'\"".contains(letter));
+    is_in(&xml)
+        || words.filter(|word| word.contains('%')).filter_map(percent::decode).any(|word| is_in(&word))
 }

@@ -345,6 +345,10 @@ impl Replica {
             .map(|follower| &follower.own.address)
     }
 
+    pub fn is_non_anonymous(&self) -> bool {
+        self.view.state.as_ref().is_some_and(|state| state.is_non_anonymous)
+    }
+
     /// Asks the room to put a new avatar hash into the session's presence.
     pub fn change_avatar(&mut self, session: &Session, hash: &str) {
         let seat = Seat::of(session);
