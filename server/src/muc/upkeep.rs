@@ -13,13 +13,16 @@ use super::link::boot_of;
 use super::occupant::Seat;
 use super::record::Records;
 use super::wire::Action;
-use super::{IDLE, Rooms};
+use super::{IDLE, Rooms, is_light};
 use crate::router::Router;
+use crate::storage::rooms::GUEST;
 use crate::storage::{AccountNumber, RoomWrite, StoreError, Write};
 
 const WATCH_EVERY: Duration = Duration::from_millis(100);
 /// Rooms may take so long to tell their occupants that the server stops.
 const FAREWELL: Duration = Duration::from_secs(2);
+/// The limit of the search for rooms that have remote occupants and are not loaded.
+const WAKE_WITHIN: Duration = Duration::from_secs(5);
 
 /// Tells every room and replica when a node comes, goes or drains.
 pub async fn watch_cluster(rooms: Weak<Rooms>, router: Weak<Router>) {
@@ -57,9 +60,36 @@ impl Rooms {
         self.shut_down_where(|_| true, router).await;
     }
 
+    /// The domains are no longer served. Returns whether this node had a room to notify.
+    pub async fn close_hosts(&self, hosts: &[String], router: &Arc<Router>) -> bool {
+        let woken = timeout(WAKE_WITHIN, self.wake_rooms_with_guests(hosts, router)).await;
+        if let Err(error) = woken.unwrap_or_else(|_| Err(StoreError::Unavailable("timed out".to_owned()))) {
+            tracing::warn!(%error, "failed to load all rooms of a disabled domain; remote occupants may not be notified");
+        }
+        self.shut_down_where(|host| hosts.iter().any(|closing| closing == host), router).await
+    }
+
+    /// Remote occupants stay in a room through a crash, after which it is not loaded until its next use.
+    async fn wake_rooms_with_guests(&self, hosts: &[String], router: &Arc<Router>) -> Result<(), StoreError> {
+        let config = self.config.load_full();
+        let domains: Vec<String> = hosts.iter().flat_map(|host| config.room_domains(host)).collect();
+        for domain in domains {
+            let mut records = Records::of(&*router.store, &domain);
+            while let Some((number, room, _)) = records.next().await? {
+                let is_asleep_here = router.cluster.owner_node(&room) == router.node()
+                    && !self.owned.lock().contains_key(&room);
+                if is_asleep_here && !is_light(&room) && !router.store.items(number, GUEST).await?.is_empty()
+                {
+                    let _ = self.ask(&room, Seat::new(room.jid(), None), Action::Wake, router).await;
+                }
+            }
+        }
+        Ok(())
+    }
+
     /// Removes all occupants, with status 332, from this node's rooms of the matching served domains. Returns whether
     /// there was such a room.
-    pub async fn shut_down_where(&self, is_host: impl Fn(&str) -> bool, router: &Arc<Router>) -> bool {
+    async fn shut_down_where(&self, is_host: impl Fn(&str) -> bool, router: &Arc<Router>) -> bool {
         let mut rooms: Vec<BareJid> = self.owned.lock().keys().cloned().collect();
         rooms.retain(|room| room.domain().split_once('.').is_some_and(|(_, host)| is_host(host)));
         let told =

@@ -81,8 +81,7 @@ impl Node {
         if closing.is_empty() {
             return;
         }
-        let is_closing = |host: &str| closing.iter().any(|domain| domain == host);
-        let had_rooms = self.rooms.shut_down_where(is_closing, &self.router).await;
+        let had_rooms = self.rooms.close_hosts(&closing, &self.router).await;
         // Streams to other servers need time to send the presence. In a cluster they may carry that of another node's rooms.
         if had_rooms || !self.router.is_alone() {
             tokio::time::sleep(LAST_PRESENCE).await;

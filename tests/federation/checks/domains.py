@@ -56,6 +56,22 @@ async def a_domain_comes_and_goes_on_three_nodes():
     await life_of_a_domain(3)
 
 
+@long
+async def a_disabled_domain_notifies_guests_of_rooms_that_are_not_loaded():
+    server, other = await Meerkat('tls.seal_key = "the seal of the lab"').start(), await Meerkat().start()
+    name = f"tenant-of-{server.domain}"
+    room = f"hall@conference.{name}"
+    lab.publish(f"{name}. A {server.address}", f"conference.{name}. A {server.address}")
+    pem = lab.certificate(name)
+    await server.ctl(f"domain add {name} --certificate {pem} --key {pem}")
+    await server.ctl(f"muc createInstantRoom --room {room} --owner owner@{other.domain}")
+    await join(guest := await client(other), room)
+    await server.stop()
+    await server.start()
+    await server.ctl(f"domain disable {name}")
+    await guest.expect("type='unavailable'", f"{room}/{guest.user}", "code='332'")
+
+
 @short
 async def many_domains_share_streams():
     ours, theirs = await Meerkat().start(), await Meerkat().start()
