@@ -48,7 +48,12 @@ impl Room {
                     .with_text("a message retracts one message, and only the room moderates"));
             }
         };
-        if let Some(original) = self.find_message(retract).await? {
+        let original = match (self.find_message(retract).await?, retract.attribute("id")) {
+            // Some clients name their own id, as they do in a one-to-one chat.
+            (None, Some(id)) => self.find_own(&actor.jid.bare(), id).await?,
+            (found, _) => found,
+        };
+        if let Some(original) = original {
             if original.sender.bare() != actor.jid.bare() {
                 return Err(StanzaError::forbidden().with_text("only its author retracts a message"));
             }
