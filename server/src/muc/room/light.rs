@@ -43,7 +43,7 @@ impl Room {
                 self.change_light_members(changes, request).await?
             }
             (DESTROY, Type::Set) if actor.affiliation != Affiliation::Owner => {
-                return Err(StanzaError::not_allowed());
+                return Err(StanzaError::not_allowed().with_text("only the owner destroys the room"));
             }
             (DESTROY, Type::Set) => self.destroy_light(Some(Element::new("x", DESTROY)), request).await?,
             (ns::MAM | crate::archive::MAM_1, _) => return self.open_archive(actor),
@@ -122,7 +122,7 @@ impl Room {
         request: &Request,
     ) -> Result<(), StanzaError> {
         if self.exists() {
-            return Err(StanzaError::conflict());
+            return Err(StanzaError::conflict().with_text(format!("the room {} exists already", self.jid)));
         }
         let (creator, config) = (actor.jid.bare(), self.config());
         self.check_may_create(&creator)?;
@@ -167,7 +167,7 @@ impl Room {
             && !self.config().modules.muc_light.all_can_configure
             && fields.keys().any(|name| name != "subject")
         {
-            return Err(StanzaError::not_allowed());
+            return Err(StanzaError::not_allowed().with_text("members may change only the subject"));
         }
         let previous = self.light_version("prev-version", CONFIGURATION);
         self.change_record(|record| {
@@ -226,7 +226,9 @@ impl Room {
                 && !invites
                 && (&jid, given) != (&own, Affiliation::None)
             {
-                return Err(StanzaError::not_allowed());
+                return Err(
+                    StanzaError::not_allowed().with_text("only the owner may make this change of members")
+                );
             }
             if !is_new || may_be_added(&jid, &self.jid, &own, &self.router).await.map_err(store_away)? {
                 changes.insert(jid, given);

@@ -20,7 +20,9 @@ impl Room {
                 // The nick may be another's by now.
                 let visitor = match form.parse::<String>("muc#jid")? {
                     Some(jid) => {
-                        self.occupant_of(&parse_jid(&jid)?).ok_or_else(StanzaError::item_not_found)?
+                        let missing =
+                            || StanzaError::item_not_found().with_text(format!("{jid} is not in the room"));
+                        self.occupant_of(&parse_jid(&jid)?).ok_or_else(missing)?
                     }
                     None => self.occupant_named(&form.text("muc#roomnick").unwrap_or_default())?,
                 };
