@@ -33,6 +33,8 @@ pub struct RegistryBuilder {
 #[derive(Default)]
 pub struct ModuleRegistry {
     pub sent: Vec<(&'static str, Arc<dyn OnSent>)>,
+    /// Called after `sent`, for messages of type `normal` only, so that they cost a chat message nothing.
+    pub sent_normal: Vec<Arc<dyn OnSent>>,
     pub received: Vec<(&'static str, Arc<dyn OnReceived>)>,
     pub delivered: Vec<(&'static str, Arc<dyn OnDelivered>)>,
     pub offline: Vec<(&'static str, Arc<dyn OnOffline>)>,
@@ -109,6 +111,11 @@ impl RegistryBuilder {
 
     pub fn on_sent(&mut self, hook: Arc<dyn OnSent>) {
         self.registry.sent.push((self.module, hook));
+    }
+
+    /// The hook observes: its verdict is ignored.
+    pub fn on_sent_normal(&mut self, hook: Arc<dyn OnSent>) {
+        self.registry.sent_normal.push(hook);
     }
 
     pub fn on_received(&mut self, hook: Arc<dyn OnReceived>) {

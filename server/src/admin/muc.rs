@@ -328,13 +328,7 @@ impl Target<'_> {
                 form.values(var)?.join(","),
             ))
         };
-        let mut fields: Vec<_> = form.0.elements().filter_map(named).collect();
-        // The form no longer has `enablelogging`. For operators' scripts it remains an alias.
-        if let Some(place) = fields.iter().position(|(name, ..)| name == "enablearchiving") {
-            let (_, field, values) = fields[place].clone();
-            fields.insert(place + 1, ("enablelogging".to_owned(), field, values));
-        }
-        Ok(fields)
+        Ok(form.0.elements().filter_map(named).collect())
     }
 
     async fn configure(&self, settings: &[String]) -> Answer {
@@ -355,6 +349,11 @@ impl Target<'_> {
                 .split(|letter| letter == ',' && type_.ends_with("multi"))
                 .filter(|text| !text.is_empty());
             form.push(forms::field(type_, var, "").children(values.map(forms::value)));
+        }
+        // Operators' scripts switch the archive with `enablelogging`.
+        let [logging, archiving] = ["muc#roomconfig_enablelogging", "muc#roomconfig_enablearchiving"];
+        if let (Some(values), None) = (Submitted(&form).values(logging), Submitted(&form).values(archiving)) {
+            form.push(forms::field("boolean", archiving, "").children(values.iter().map(forms::value)));
         }
         self.set(form, "configured").await
     }

@@ -5,7 +5,7 @@ use xmpp_core::{Stanza, ns};
 /// Last Message Correction (XEP-0308).
 pub const CORRECTION: &str = "urn:xmpp:message-correct:0";
 /// Message Fastening (XEP-0422), which carried retractions until version 0.4 of XEP-0424.
-const FASTENING: &str = "urn:xmpp:fasten:0";
+pub const FASTENING: &str = "urn:xmpp:fasten:0";
 const RETRACTION_0: &str = "urn:xmpp:message-retract:0";
 
 /// The relation of a message to an earlier one, with the id of the earlier one.

@@ -22,6 +22,8 @@ impl Module for Muc {
         host.on_account_removal(self.rooms.clone());
         host.on_session(self.rooms.clone());
         host.on_avatar(self.rooms.clone());
+        host.on_sent_normal(self.rooms.clone());
+        host.on_remote(self.rooms.clone());
         let on = &self.config.modules;
         for (enabled, label, name) in
             [(on.muc.enabled, MUC_LABEL, "Rooms"), (on.muc_light.enabled, MUC_LIGHT_LABEL, "MUC Light")]

@@ -37,6 +37,9 @@ pub struct RoomConfig {
     pub moderated: bool,
     pub non_anonymous: bool,
     pub archived: bool,
+    /// `enablelogging`, which only decides about status 170 and 171. `None`: it follows `archived`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub logged: Option<bool>,
     /// Empty: none. Invitations and the owner's form have it as it is.
     pub password: String,
     pub participants_change_subject: bool,
@@ -61,8 +64,6 @@ const TEXTS: [(Field<String>, usize); 4] = [
     (("pubsub", "XMPP URI of an associated PubSub node", |config| &mut config.pubsub), URI_BYTES),
 ];
 
-/// `enablelogging` is absent on purpose. It means a public log on the web, which this server does not offer, and apps turn
-/// it off for every private group while they rely on the archive.
 const SWITCHES: [Field<bool>; 8] = [
     ("persistentroom", "Keep the room when it is empty", |config| &mut config.persistent),
     ("publicroom", "List the room", |config| &mut config.public),
@@ -98,6 +99,10 @@ impl RoomConfig {
         }
     }
 
+    fn is_logged(&self) -> bool {
+        self.logged.unwrap_or(self.archived)
+    }
+
     pub fn form(mut self) -> Element {
         let list = |name, label, chosen: &str, all: &[&str]| {
             field("list-single", &var(name), label).child(value(chosen)).children(all.iter().map(option))
@@ -114,12 +119,16 @@ impl RoomConfig {
                 .children(place(&mut self).iter().map(|role| value(role.as_str())))
                 .children(Role::PRESENT.map(|role| option(role.as_str())))
         });
+        let mut switches =
+            SWITCHES.map(|(name, label, place)| boolean_field(&var(name), label, *place(&mut self))).to_vec();
+        // Directly after `enablearchiving`: scripts compare the output of `getRoomConfig`, which has this order.
+        let logging =
+            boolean_field(&var("enablelogging"), "Warn occupants that the room is logged", self.is_logged());
+        switches.insert(SWITCHES.len() - 1, logging);
         let whois = if self.non_anonymous { "anyone" } else { "moderators" };
         forms::form("form", FORM_TYPE)
             .children(TEXTS.map(|((name, label, place), _)| text_field(&var(name), label, place(&mut self))))
-            .children(
-                SWITCHES.map(|(name, label, place)| boolean_field(&var(name), label, *place(&mut self))),
-            )
+            .children(switches)
             .child(boolean_field(
                 &var("passwordprotectedroom"),
                 "Ask for a password",
@@ -151,7 +160,7 @@ impl RoomConfig {
             }
         }
         new.pubsub = new.pubsub.trim().to_owned();
-        if !new.pubsub.is_empty() && !new.pubsub.starts_with("xmpp:") {
+        if !new.pubsub.is_empty() && !new.pubsub.to_ascii_lowercase().starts_with("xmpp:") {
             let text =
                 format!("{} must be an XMPP URI, such as xmpp:pubsub.example.com?;node=news", var("pubsub"));
             return Err(StanzaError::not_acceptable().with_text(text));
@@ -160,6 +169,12 @@ impl RoomConfig {
             if let Some(is_set) = form.boolean(&var(name))? {
                 *place(&mut new) = is_set;
             }
+        }
+        // Apps mean a public log on the web, and turn it off for every private group while they rely on the archive.
+        if let Some(is_set) =
+            form.boolean(&var("enablelogging"))?.filter(|is_set| *is_set != self.is_logged())
+        {
+            new.logged = (is_set != new.archived).then_some(is_set);
         }
         // Siskin never submits `persistentroom`, and a temporary private group would lose its members and its archive as
         // soon as all phones are offline.

@@ -5,7 +5,7 @@ use xmpp_core::forms::{self, Submitted, boolean_field, field, option, text_field
 use xmpp_core::{BareJid, Element, ErrorType, StanzaError, ns};
 
 use super::record::Listing;
-use super::store_away;
+use super::{archive_features, store_away};
 use crate::archive::rsm::{self, Page};
 use crate::module_registry::{Identity, info};
 use crate::router::Router;
@@ -39,6 +39,7 @@ pub async fn answer(domain: &str, query: &Element, router: &Router) -> Result<El
                 ns::PING,
                 ns::VCARD,
             ];
+            let features = [&features[..], archive_features(router.modules().has_archives)].concat();
             Ok(info(&[Identity { category: "conference", type_: "text", name: Some("Rooms") }], &features))
         }
         ns::DISCO_ITEMS => {

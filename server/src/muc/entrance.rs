@@ -12,14 +12,16 @@ use super::replica::Waiter;
 use super::wire::{Action, Outcome, Reply, Request};
 use super::{Rooms, busy, directory, is_light, log};
 use crate::archive::{self, RoomView, Source};
-use crate::router::hooks::{IqResult, OnAccountRemoval, OnRooms, RoutedStanza, Sender};
+use crate::router::hooks::{
+    Answer, IqResult, OnAccountRemoval, OnRooms, OnSent, RoutedStanza, Sender, Verdict,
+};
 use crate::router::{Handled, Router, Undecided};
 use crate::session::Delivery;
 use crate::storage::{Fut, StoreFut};
 use crate::telemetry::bound::Bound;
 
 /// Each replica keeps an occupant's presence.
-const PRESENCE_BYTES: usize = 8 << 10;
+pub(super) const PRESENCE_BYTES: usize = 8 << 10;
 
 impl OnRooms for Rooms {
     fn on_stanza<'a>(&'a self, routed: RoutedStanza, router: &'a Arc<Router>) -> Fut<'a, Handled> {
@@ -31,6 +33,24 @@ impl OnRooms for Rooms {
             Ok((room, message)) => self.receive(from, &room, message, router),
             Err(error) => tracing::error!(node = from.0, %error, "a message about a room cannot be read"),
         }
+    }
+}
+
+/// A direct invitation (XEP-0249) does not pass through its room, which may still be locked.
+impl OnSent for Rooms {
+    fn on_sent<'a>(&'a self, routed: &'a mut RoutedStanza, router: &'a Arc<Router>) -> Answer<'a, Verdict> {
+        let invitation = routed.stanza.payload.get("x", ns::CONFERENCE);
+        let room = invitation.and_then(|x| BareJid::parse(x.attribute("jid")?.trim()).ok());
+        let room = room.filter(|room| !is_light(room) && self.replicas.lock().contains_key(room));
+        let (Some(room), Some(inviter)) = (room, routed.stanza.from.clone()) else {
+            return Answer::Now(Verdict::Pass);
+        };
+        let notice = Stanza::message(Type::None).with_child(&Element::new("x", ns::CONFERENCE));
+        Answer::later(async move {
+            // The invitation is delivered even if the room is unavailable.
+            let _ = self.command(&room, inviter, notice, router).await;
+            Verdict::Pass
+        })
     }
 }
 
@@ -49,7 +69,8 @@ impl Rooms {
         match (stanza.kind, stanza.type_) {
             (Kind::Iq, Type::Get | Type::Set) => Box::pin(self.iq(routed, room, seat, router)).await,
             (Kind::Message, _) if is_for_service => {
-                return router.finish(routed, Some(StanzaError::service_unavailable())).await;
+                let text = format!("the room's name is missing: send messages to NAME@{room}");
+                return router.finish(routed, Some(StanzaError::service_unavailable().with_text(text))).await;
             }
             (Kind::Message, _) => return self.message(routed, room, seat, router).await,
             (Kind::Presence, Type::None | Type::Unavailable | Type::Error)

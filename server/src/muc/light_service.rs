@@ -9,7 +9,7 @@ use xmpp_core::{BareJid, Element, StanzaError, Type, ns};
 use super::occupant::Seat;
 use super::record::{Record, rooms_of};
 use super::wire::{Action, Outcome, Reply};
-use super::{Rooms, store_away};
+use super::{Rooms, archive_features, store_away};
 use crate::archive::rsm::Page;
 use crate::config::MUC_LABEL;
 use crate::module_registry::{Identity, info};
@@ -45,7 +45,9 @@ impl Rooms {
                 // Pidgin and Movim take every `conference/text` service for XEP-0045. MUC Light apps look for the feature.
                 let identity =
                     Identity { category: "conference", type_: "muclight", name: Some("MUC Light") };
-                Ok(Reply::Element(info(&[identity], &[ns::DISCO_INFO, ns::DISCO_ITEMS, ns::RSM, LIGHT])))
+                let features = [ns::DISCO_INFO, ns::DISCO_ITEMS, ns::RSM, LIGHT];
+                let features = [&features[..], archive_features(router.modules().has_archives)].concat();
+                Ok(Reply::Element(info(&[identity], &features)))
             }
             (ns::DISCO_ITEMS, Type::Get) => {
                 own_rooms(service, &seat.jid.bare(), Page::within(query, PAGE)?, router)

@@ -18,6 +18,7 @@ pub mod nick;
 mod occupant;
 pub mod record;
 mod relay;
+mod remote_rooms;
 mod replica;
 mod room;
 mod sessions;
@@ -34,7 +35,7 @@ use aws_lc_rs::hmac;
 use cluster::{NodeId, SessionId};
 use parking_lot::Mutex;
 use tokio::sync::{Notify, Semaphore, oneshot};
-use xmpp_core::{BareJid, StanzaError};
+use xmpp_core::{BareJid, StanzaError, ns};
 
 use crate::config::{Config, MUC_LIGHT_LABEL};
 use crate::rate_limit::RateLimit;
@@ -42,6 +43,7 @@ use crate::router::routes::WIRE_VERSION;
 use crate::router::{Router, wait};
 use link::Inbox;
 use occupant::Seat;
+use remote_rooms::RemoteRooms;
 use replica::{Event, ReplicaHandle, Waiter};
 use room::Claims;
 use wire::{Action, Outcome, PeerMessage, Request, ToOwner, ToReplica};
@@ -66,6 +68,7 @@ pub struct Rooms {
     replicas: Mutex<HashMap<BareJid, Arc<ReplicaHandle>>>,
     /// The rooms that each session follows.
     followed: Mutex<HashMap<SessionId, HashSet<BareJid>>>,
+    remote: RemoteRooms,
     claims: Claims,
     creations: Mutex<RateLimit>,
     messages: Mutex<RateLimit>,
@@ -88,6 +91,7 @@ impl Rooms {
             owned: Mutex::default(),
             replicas: Mutex::default(),
             followed: Mutex::default(),
+            remote: RemoteRooms::new(router),
             claims: Claims::start(router.store.clone()),
             creations: RateLimit::per(Duration::from_secs(86_400)).into(),
             messages: RateLimit::per(Duration::from_secs(1)).into(),
@@ -240,6 +244,11 @@ fn is_up(node: NodeId, router: &Router) -> bool {
 
 fn is_light(room: &BareJid) -> bool {
     room.domain().split('.').next() == Some(MUC_LIGHT_LABEL)
+}
+
+/// Clients look for these at the service as well as at each room, and ejabberd and MongooseIM list them there.
+fn archive_features(has_archive: bool) -> &'static [&'static str] {
+    if has_archive { &[ns::MAM, crate::archive::MAM_1, ns::MAM_EXTENDED] } else { &[] }
 }
 
 /// With a text, since a server's stream would stand still for a plain [`wait`].

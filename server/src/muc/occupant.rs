@@ -105,9 +105,8 @@ impl Note {
     /// sections 7.2.2 and 7.6).
     pub fn confirming(presence: &Stanza, address: &Jid) -> Note {
         // The client's reader marks a nick that was changed when its JID was parsed.
-        let is_marked = |x: Element| x.elements().any(|child| *child == status(NICK_CHANGED));
         let is_changed = presence.to.as_ref().is_some_and(|requested| requested != address)
-            || presence.payload.get("x", ns::MUC_USER).is_some_and(is_marked);
+            || has_status(presence, NICK_CHANGED);
         Note { codes: is_changed.then_some(NICK_CHANGED).into_iter().collect(), ..Note::answering(presence) }
     }
 }
@@ -194,6 +193,13 @@ pub fn status(code: u16) -> Element {
     Element::new("status", ns::MUC_USER).attr("code", code.to_string())
 }
 
+pub fn has_status(presence: &Stanza, code: u16) -> bool {
+    let is_code = |child: &Element| {
+        child.name() == "status" && child.attribute("code").and_then(|code| code.parse().ok()) == Some(code)
+    };
+    presence.payload.get("x", ns::MUC_USER).is_some_and(|x| x.elements().any(is_code))
+}
+
 /// The end of an occupant of whom only the address is known.
 pub fn absence(address: Jid, codes: &[u16]) -> Stanza {
     let x = Element::new("x", ns::MUC_USER).child(item(Affiliation::None, Role::None));
@@ -215,4 +221,31 @@ pub fn avatar_update(hash: &str) -> Element {
 
 pub fn avatar_hash(presence: &Stanza) -> Option<String> {
     Some(presence.payload.get("x", ns::VCARD_UPDATE)?.find("photo", ns::VCARD_UPDATE)?.content())
+}
+
+/// Puts a new hash into a presence, and returns whether that changed it. An empty `<photo/>` from the client is an opt-out
+/// and stays (XEP-0398 section 4). `was_cleared`: an empty one was set by the server.
+pub fn replace_avatar(presence: &mut Stanza, hash: &str, was_cleared: bool) -> bool {
+    let current = avatar_hash(presence);
+    let has_opted_out = current.as_deref() == Some("") && !was_cleared;
+    if has_opted_out || current.unwrap_or_default() == hash {
+        return false;
+    }
+    presence.payload.retain(|child| child.ns != ns::VCARD_UPDATE);
+    presence.payload.push(&avatar_update(hash));
+    true
+}
+
+/// Removes the elements that only a room may add to presence (XEP-0045 section 17.3).
+pub fn without_forged(presence: &Stanza) -> Stanza {
+    let type_ = if presence.type_ == Type::Unavailable { Type::Unavailable } else { Type::None };
+    let mut kept =
+        Stanza { lang: presence.lang.clone(), payload: presence.payload.clone(), ..Stanza::presence(type_) };
+    kept.payload.retain(|child| {
+        !matches!(
+            child.ns,
+            ns::MUC | ns::MUC_USER | ns::OCCUPANT_ID | ns::HATS | "xmpp:prosody.im/protocol/hats:1"
+        )
+    });
+    kept
 }

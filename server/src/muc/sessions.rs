@@ -11,7 +11,7 @@ use super::occupant::Seat;
 use super::replica::{Carried, Event, Replica};
 use super::{Rooms, is_light};
 use crate::router::Router;
-use crate::router::hooks::{Answer, OnAvatar, OnSession};
+use crate::router::hooks::{Answer, OnAvatar, OnRemote, OnSession};
 use crate::session::Session;
 
 /// A session takes so much about its rooms to its next node. It is put out of those that do not fit.
@@ -24,6 +24,13 @@ impl OnAvatar for Rooms {
     fn on_avatar_change(&self, session: &Session, hash: Option<&str>) {
         let hash = hash.filter(|hash| hash.len() <= AVATAR_HASH_BYTES).unwrap_or_default();
         self.each_replica(session, |replica| replica.change_avatar(session, hash));
+        self.remote.change_avatar(session, hash);
+    }
+}
+
+impl OnRemote for Rooms {
+    fn on_presence(&self, session: &Session, presence: &Stanza, _: &Router) {
+        self.remote.record(session, presence, self.config.load().modules.muc.rooms_per_session as usize);
     }
 }
 
@@ -56,6 +63,7 @@ impl OnSession for Rooms {
 
     fn on_ended<'a>(&'a self, session: &'a Arc<Session>, _: &'a Arc<Router>) -> Answer<'a, ()> {
         self.each_replica(session, |replica| replica.forget(session));
+        self.remote.forget(session);
         Answer::Now(())
     }
 

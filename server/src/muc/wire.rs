@@ -149,7 +149,8 @@ pub struct Request {
 pub enum Action {
     Stanza(Stanza),
     /// The operator's, with the rights of an owner. A presence is the server's own: it carries the requester's new avatar
-    /// hash, and is addressed to the room's bare JID, so that earlier releases ignore it.
+    /// hash, and is addressed to the room's bare JID, so that earlier releases ignore it. So is a message with a direct
+    /// invitation (XEP-0249), which the requester has sent to another user.
     Command(Stanza),
     /// The operator makes the room, with the requester as its owner.
     Create,
@@ -201,11 +202,12 @@ impl Request {
 }
 
 impl RoomState {
-    /// The status codes that tell of a change from that state to this (XEP-0045 section 10.2.1).
-    pub fn codes_since(&self, before: &RoomState) -> Vec<u16> {
+    /// The status codes for a change from that state to this (XEP-0045 section 10.2.1). Replicas do not know the room's
+    /// `enablelogging`, so the caller passes its old and its new value.
+    pub fn codes_since(&self, before: &RoomState, [was_logged, is_logged]: [bool; 2]) -> Vec<u16> {
         let changes = [
             (self.configured != before.configured, 104),
-            (self.is_archived != before.is_archived, if self.is_archived { 170 } else { 171 }),
+            (is_logged != was_logged, if is_logged { 170 } else { 171 }),
             (self.is_non_anonymous != before.is_non_anonymous, if self.is_non_anonymous { 172 } else { 173 }),
         ];
         changes.into_iter().filter_map(|(has_changed, code)| has_changed.then_some(code)).collect()

@@ -265,6 +265,11 @@ impl Router {
                 Verdict::Refuse(error) => return self.refuse(&routed, &error),
             }
         }
+        if matches!((routed.stanza.type_, routed.stanza.kind), (Type::None | Type::Normal, Kind::Message)) {
+            for hook in &self.modules().sent_normal {
+                let _ = hook.on_sent(&mut routed, self).get().await;
+            }
+        }
         self.receive(routed).await
     }
 

@@ -71,6 +71,32 @@ async def a_bounced_invitation_grants_no_membership():
     assert guest.jid in members and "mistyped" not in members, members
 
 
+@short
+async def a_new_avatar_reaches_the_rooms_of_another_server():
+    server, peer = await asyncio.gather(Meerkat().start(), Meerkat(OPEN).start())
+    user, host = await client(server), await client(peer)
+    joined, left, closed = (f"{name}@conference.{peer.domain}" for name in ("joined", "left", "closed"))
+    for room in (joined, left, closed):
+        await join(host, room)
+    await peer.ctl(f"muc changeRoomConfiguration --room {closed} --set membersonly=1")
+    user.send(f"<presence to='{closed}/{user.user}'>{JOIN}</presence>")
+    await user.expect("registration-required")
+    await join(user, left)
+    user.send(f"<presence to='{left}/{user.user}' type='unavailable'/>")
+    await user.expect("type='unavailable'", left)
+    await join(user, joined)
+    user.send(f"<presence to='{joined}/{user.user}'><show>dnd</show></presence>")
+    await user.expect("<show>dnd", "code='110'")
+    for image, shown in (("YWJj", "<photo>a9993e36"), ("", "<photo/>"), ("YWJk", "<photo>cb4cc28d")):
+        photo = image and f"<PHOTO><TYPE>image/png</TYPE><BINVAL>{image}</BINVAL></PHOTO>"
+        await user.ask(None, f"<vCard xmlns='vcard-temp'>{photo}</vCard>", "type='result'", type="set")
+        await lab.until(lambda: [one for one in host.find(f"{joined}/{user.user}", "<show>dnd") if shown in one.replace(" />", "/>")],
+                        lambda: f"{shown} in {host.stanzas[-3:]}")
+    # A room answers presence from a user who is not in it, and these answers would have come by now.
+    await user.ask(closed, "<query xmlns='http://jabber.org/protocol/disco#info'/>")
+    assert not user.find("type='unavailable'", f"conference.{peer.domain}"), user.stanzas
+
+
 @long
 async def guests_stay_through_a_crash_and_ghosts_go():
     server, peer = await asyncio.gather(Meerkat(OPEN).start(), Prosody().start())

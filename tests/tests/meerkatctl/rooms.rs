@@ -26,6 +26,8 @@ fn a_room_from_its_making_to_its_end() {
     assert!(muc("getRoomConfig").done().contains("membersonly=1\n"));
     muc("changeRoomConfiguration --set enablelogging=0").done();
     assert!(muc("getRoomConfig").done().contains("enablearchiving=0\nenablelogging=0\n"));
+    muc("changeRoomConfiguration --set enablelogging=1 --set enablearchiving=0").done();
+    assert!(muc("getRoomConfig").done().contains("enablearchiving=0\nenablelogging=1\n"));
     assert_eq!(server.json(&["muc", "listRooms"])["muc"]["listRooms"][0]["title"], "Feast");
     assert!(!server.ctl(&["account", "listUsers", "--domain", "localhost"]).done().contains(HALL));
 

@@ -199,7 +199,7 @@ fn fill(
     backlog.queue.extend(presence_since(gap, &own, view, changes));
     backlog.queue.extend(view.log.after(mark).map(|message| late(message)));
     let state = &current.state;
-    let codes = current.state.codes_since(&gap.position.state);
+    let codes = state.codes_since(&gap.position.state, [gap.position.state.is_archived, state.is_archived]);
     if !view.is_light {
         backlog.queue.extend((!codes.is_empty()).then(|| delivery(status_message(&view.room, codes))));
         backlog.queue.extend(

@@ -8,7 +8,7 @@ use ahash::{HashMap, HashSet};
 use xmpp_core::{BareJid, Element, StanzaError, Type, ns};
 
 use super::stored::MemberChanges;
-use super::{Actor, Room, parse_jid, reason_in};
+use super::{Actor, Room, child_named, parse_jid, reason_in};
 use crate::archive::rsm::Page;
 use crate::muc::affiliation::{Affiliation, Role, check_affiliation, check_role};
 use crate::muc::occupant::{Note, Occupant};
@@ -22,7 +22,7 @@ const VOICES_REMEMBERED: usize = 4_096;
 
 impl Room {
     pub(super) fn list(&self, actor: &Actor, query: &Element) -> Result<Element, StanzaError> {
-        let asked = |name| query.find("item", ns::MUC_ADMIN)?.attribute(name);
+        let asked = |name| child_named(query, "item")?.attribute(name);
         let item = |jid: &str, affiliation: Affiliation| {
             Element::new("item", ns::MUC_ADMIN).attr("affiliation", affiliation.as_str()).attr("jid", jid)
         };
@@ -88,7 +88,7 @@ impl Room {
             StanzaError::bad_request()
                 .with_text("an item has an affiliation and an address, or a role and a nick")
         };
-        for item in query.elements().filter(|item| item.is("item", ns::MUC_ADMIN)) {
+        for item in query.elements().filter(|item| item.name() == "item") {
             let (nick, reason) = (item.attribute("nick"), reason_in(item)?);
             match (
                 item.attribute("affiliation").map(Affiliation::parse),
@@ -101,6 +101,7 @@ impl Room {
                         }
                         None => (self.occupant_named(nick.ok_or_else(bad)?)?.account(), None),
                     };
+                    let jid = self.listed_spelling(jid, affiliation);
                     check_affiliation(
                         actor.affiliation,
                         self.affiliation_of(&jid),
@@ -134,6 +135,19 @@ impl Room {
         roles.into_iter().for_each(|(nick, role, note)| self.set_role(&nick, role, note));
         self.invite_new_members(actor, newcomers).await;
         Ok(())
+    }
+
+    /// A localpart that PRECIS rejects is not normalised. A ban replaces the entry of another spelling, which would
+    /// override it, and lifting a ban finds it in any spelling.
+    fn listed_spelling(&self, jid: BareJid, wanted: Affiliation) -> BareJid {
+        if wanted > Affiliation::None || jid.as_str().is_ascii() || self.members.contains_key(&jid) {
+            return jid;
+        }
+        let listed = self.members.iter().find(|(listed, member)| {
+            (wanted == Affiliation::Outcast || member.affiliation == Affiliation::Outcast)
+                && listed.is_alike(&jid)
+        });
+        listed.map_or(jid, |(listed, _)| listed.clone())
     }
 
     pub(super) fn set_role(&mut self, nick: &str, role: Role, note: Note) {

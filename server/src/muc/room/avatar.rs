@@ -6,10 +6,10 @@ use sha1::{Digest, Sha1};
 use xmpp_core::{Element, Stanza, StanzaError, Type, ns};
 
 use super::presence::PRESENCE_BURST;
-use super::{Actor, Room};
+use super::{Actor, Room, child_named};
 use crate::muc::affiliation::Affiliation;
 use crate::muc::config::within;
-use crate::muc::occupant::{Occupant, avatar_hash, avatar_update};
+use crate::muc::occupant::{Occupant, avatar_hash, avatar_update, replace_avatar};
 use crate::muc::record::Record;
 use crate::muc::store_away;
 use crate::storage::ItemChange;
@@ -30,7 +30,7 @@ impl Room {
         let photos = card
             .elements()
             .filter(|photo| photo.name() == "PHOTO")
-            .filter_map(|photo| photo.find("BINVAL", ns::VCARD));
+            .filter_map(|photo| child_named(photo, "BINVAL"));
         let photos = photos
             .map(|data| data.content().split_whitespace().collect::<String>())
             .filter(|data| !data.is_empty());
@@ -44,7 +44,7 @@ impl Room {
         let is_new_avatar = avatar_hashes.first() != self.record.avatar_hashes.first();
         let record = Record { avatar_hashes, configured: self.record.configured + 1, ..self.record.clone() };
         self.commit(record, &[], Some(ItemChange::new(COLLECTION, KEY, Some(xml.into())))).await?;
-        self.announce_change(before.as_deref());
+        self.announce_change(before.as_deref(), self.is_logged());
         if is_new_avatar {
             self.send_to_all(&self.avatar_presence());
         }
@@ -66,14 +66,9 @@ impl Room {
         let mut has_changed = false;
         for (seat, shown) in &mut occupant.sessions {
             let presence = self.postponed.get_mut(&seat.jid).unwrap_or(shown);
-            let current = avatar_hash(presence);
-            // XEP-0398 section 4: an empty photo from the client stays.
-            let has_opted_out = current.as_deref() == Some("") && !self.cleared_avatars.contains(&seat.jid);
-            if has_opted_out || current.unwrap_or_default() == hash {
+            if !replace_avatar(presence, &hash, self.cleared_avatars.contains(&seat.jid)) {
                 continue;
             }
-            presence.payload.retain(|child| child.ns != ns::VCARD_UPDATE);
-            presence.payload.push(&avatar_update(&hash));
             if hash.is_empty() {
                 self.cleared_avatars.insert(seat.jid.clone());
             }

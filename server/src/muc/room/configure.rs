@@ -6,7 +6,7 @@ use xmpp_core::forms::{Submitted, field, value};
 use xmpp_core::{Element, StanzaError, ns};
 
 use super::stored::MemberChanges;
-use super::{Actor, Room, parse_jid, reason_in};
+use super::{Actor, Room, child_named, parse_jid, reason_in};
 use crate::muc::affiliation::Affiliation;
 use crate::muc::config::{TEXT_BYTES, var, within};
 use crate::muc::occupant::{Note, Occupant, status_message};
@@ -33,7 +33,7 @@ impl Room {
     pub(super) async fn configure(&mut self, actor: &Actor, query: &Element) -> Result<(), StanzaError> {
         actor.require(Affiliation::Owner)?;
         let was_locked = self.record.locked_until > 0;
-        let form = match (query.find("destroy", ns::MUC_OWNER), Submitted::within(query)) {
+        let form = match (child_named(query, "destroy"), Submitted::within(query)) {
             (Some(destroy), _) => return self.destroy(destroy).await,
             (_, Some(form)) if !form.is_cancelled() => form,
             (_, Some(_)) if was_locked => return self.destroy(query).await,
@@ -42,7 +42,7 @@ impl Room {
                 return Err(StanzaError::bad_request().with_text("a form or <destroy/> is missing"));
             }
         };
-        let before = self.state();
+        let (before, was_logged) = (self.state(), self.is_logged());
         let config = self.record.config.clone().changed_by(form)?;
         let members = self.listed_in(form)?;
         self.check_members(&members)?;
@@ -65,13 +65,18 @@ impl Room {
                 self.put_occupant(Occupant { is_visible, ..Occupant::clone(&occupant) }, None, None);
             }
         }
-        self.announce_change(before.as_deref());
+        self.announce_change(before.as_deref(), was_logged);
         Ok(())
     }
 
     /// Section 10.2.1.
-    pub(super) fn announce_change(&mut self, before: Option<&RoomState>) {
-        let codes = self.state().zip(before).map(|(now, before)| now.codes_since(before)).unwrap_or_default();
+    pub(super) fn announce_change(&mut self, before: Option<&RoomState>, was_logged: bool) {
+        let logging = [was_logged, self.is_logged()];
+        let codes = self
+            .state()
+            .zip(before)
+            .map(|(now, before)| now.codes_since(before, logging))
+            .unwrap_or_default();
         if !codes.is_empty() {
             self.publish(Entry::Notice(Audience::All, Box::new(status_message(&self.jid, codes))));
         }
@@ -98,8 +103,7 @@ impl Room {
     async fn destroy(&mut self, asked: &Element) -> Result<(), StanzaError> {
         let alternate = asked.attribute("jid").filter(|jid| !jid.is_empty()).map(parse_jid).transpose()?;
         let reason = reason_in(asked)?;
-        let password = asked
-            .find("password", ns::MUC_OWNER)
+        let password = child_named(asked, "password")
             .map(|password| within("a password", password.content(), TEXT_BYTES))
             .transpose()?;
         let texts = [("reason", &reason), ("password", &password)]

@@ -4,6 +4,7 @@ use xmpp_core::forms::{self, boolean_field, field, text_field, value};
 use xmpp_core::{Element, StanzaError, ns};
 
 use super::{Actor, Room, hats, moderate, register, voice};
+use crate::muc::archive_features;
 use crate::muc::config::var;
 use crate::muc::directory::STABLE_ID;
 use crate::router::storable::FORWARDED_MENTIONS;
@@ -65,11 +66,10 @@ impl Room {
 
     /// The identity and these features, with those of the archive.
     pub(super) fn described(&self, name: &str, features: impl IntoIterator<Item = &'static str>) -> Element {
-        let features = features.into_iter().chain(
-            [ns::MAM, crate::archive::MAM_1, ns::MAM_EXTENDED, ns::RSM]
-                .into_iter()
-                .filter(|_| self.is_archived()),
-        );
+        let features = features
+            .into_iter()
+            .chain(archive_features(self.is_archived()).iter().copied())
+            .chain(self.is_archived().then_some(ns::RSM));
         let name = if name.is_empty() { self.jid.local().unwrap_or_default() } else { name };
         Element::new("query", ns::DISCO_INFO)
             .child(identity(name))

@@ -175,7 +175,7 @@ impl Room {
                 self.put_occupant(Occupant { hats, ..Occupant::clone(&occupant) }, None, None);
             }
         }
-        self.announce_change(before.as_deref());
+        self.announce_change(before.as_deref(), self.is_logged());
         Ok(())
     }
 }

@@ -79,6 +79,13 @@ impl Room {
         Ok(())
     }
 
+    /// A user has sent a direct invitation to this room, which the invitee must then be able to join.
+    pub(super) async fn note_direct_invitation(&mut self, inviter: &BareJid) {
+        if self.affiliation_of(inviter) == Affiliation::Owner {
+            self.unlock().await;
+        }
+    }
+
     fn check_inviter(&self, actor: &Actor) -> Result<(), StanzaError> {
         if actor.affiliation < Affiliation::Admin {
             actor.inside()?;

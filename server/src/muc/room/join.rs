@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use aws_lc_rs::constant_time::verify_slices_are_equal;
-use xmpp_core::{BareJid, Condition, Element, ErrorType, Jid, Stanza, StanzaError, date, ns};
+use xmpp_core::{BareJid, Condition, Element, ErrorType, Jid, Stanza, StanzaError, date};
 
-use super::Room;
 use super::stored::MemberChanges;
+use super::{Room, child_named};
 use crate::muc::affiliation::{Affiliation, Role};
 use crate::muc::config::RoomConfig;
 use crate::muc::log::{Log, Message};
@@ -52,7 +52,7 @@ impl Room {
             self.check_entry(&account, &address)?;
             self.check_newcomer(&account, &address, x)?;
         }
-        let history = self.history_for(x.find("history", ns::MUC)).await;
+        let history = self.history_for(child_named(x, "history")).await;
         // An earlier session of this address, whose end has not come yet.
         if self
             .occupant_of(&seat.jid)
@@ -63,7 +63,7 @@ impl Room {
         let occupant = self.with_session(&address, seat, presence);
         let codes = [
             (self.record.config.non_anonymous, 100),
-            (self.is_archived(), 170),
+            (self.is_logged(), 170),
             (is_new || self.record.locked_until > 0, 201),
         ];
         let mut own = Note::confirming(presence, &occupant.address);
@@ -95,7 +95,7 @@ impl Room {
     }
 
     /// Opens a new room with its default configuration. Dino and most bots never submit the form of section 10.1, so the
-    /// owner's first message or invitation does this too. After a failure the lock's timeout opens the room.
+    /// owner's first message, subject or invitation does this too. After a failure the lock's timeout opens the room.
     pub(super) async fn unlock(&mut self) {
         if self.record.locked_until > 0 {
             let _ = self.change_record(|record| record.locked_until = 0).await;
@@ -151,7 +151,7 @@ impl Room {
 
     fn check_newcomer(&self, account: &BareJid, address: &Jid, x: &Element) -> Result<(), StanzaError> {
         let config = &self.record.config;
-        let given = x.find("password", ns::MUC).map(Element::content).unwrap_or_default();
+        let given = child_named(x, "password").map(Element::content).unwrap_or_default();
         if !config.password.is_empty()
             && verify_slices_are_equal(given.as_bytes(), config.password.as_bytes()).is_err()
         {

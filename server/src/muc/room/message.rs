@@ -5,10 +5,10 @@ use std::sync::Arc;
 
 use xmpp_core::{ChildRef, Jid, Kind, Stanza, StanzaError, Type, ns};
 
-use super::moderate::{FASTEN, MODERATION_0};
+use super::moderate::MODERATION_0;
 use super::repeats::Archived;
 use super::{Actor, Origin, Room, Tenure};
-use crate::archive::reference::Reference;
+use crate::archive::reference::{FASTENING, Reference};
 use crate::muc::affiliation::{Affiliation, Role};
 use crate::muc::config::{TEXT_BYTES, within};
 use crate::muc::is_light;
@@ -31,7 +31,8 @@ pub fn is_plain(request: &Request) -> bool {
 
 fn is_retraction(stanza: &Stanza) -> bool {
     stanza.payload.has_ns(ns::RETRACTION)
-        || (stanza.payload.has_ns(FASTEN) && matches!(Reference::of(stanza), Some(Reference::Retraction(_))))
+        || (stanza.payload.has_ns(FASTENING)
+            && matches!(Reference::of(stanza), Some(Reference::Retraction(_))))
 }
 
 pub fn is_subject(stanza: &Stanza) -> bool {
@@ -134,7 +135,7 @@ impl Room {
         let is_room = |jid: &str| Jid::parse(jid).is_ok_and(|jid| jid.domain() == self.jid.domain());
         let is_forged = |child: &ChildRef| match (child.ns, child.name) {
             (ns::MUC_USER | ns::OCCUPANT_ID | log::STORED | MODERATION_0, _) => true,
-            (FASTEN, _) => child.element().find("moderated", MODERATION_0).is_some(),
+            (FASTENING, _) => child.element().find("moderated", MODERATION_0).is_some(),
             (ns::STANZA_ID, "stanza-id") => child.element().attribute("by").is_some_and(is_room),
             (ns::DELAY, _) => child.element().attribute("from").is_none_or(is_room),
             (other, _) => other.starts_with(crate::muc::light_service::LIGHT),
@@ -200,6 +201,7 @@ impl Room {
         self.change_record(|record| record.subject = Some(kept)).await?;
         self.publish(Entry::Notice(Audience::All, Box::new(live)));
         self.publish_state();
+        self.unlock().await;
         Ok(())
     }
 }

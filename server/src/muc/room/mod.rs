@@ -41,6 +41,7 @@ use super::occupant::{Note, Occupant};
 use super::record::{Member, Record};
 use super::wire::{Action, Outcome, Position, Reply, Request};
 use super::{RoomInbox, Rooms, busy, is_light, nick};
+use crate::archive::reference::FASTENING;
 use crate::config::Config;
 use crate::rate_limit::RateLimit;
 use crate::router::Router;
@@ -162,6 +163,9 @@ impl Room {
             }
             (Kind::Iq, _) if to.is_full() => return self.iq_to_occupant(actor, stanza, to),
             (Kind::Iq, _) => return self.iq(actor, stanza, request).await,
+            (Kind::Message, _) if actor.is_operator && stanza.payload.has_ns(ns::CONFERENCE) => {
+                self.note_direct_invitation(&actor.jid.bare()).await
+            }
             (Kind::Message, _) => {
                 self.check_exists(actor)?;
                 match to.is_full() {
@@ -208,9 +212,7 @@ impl Room {
             (ns::REGISTER, true) => self.register(actor, &query).await.map(done),
             (ns::VCARD, false) => self.vcard().await.map(Reply::Element),
             (ns::VCARD, true) => self.set_vcard(actor, &query).await.map(done),
-            (ns::MODERATION | moderate::FASTEN, true) => {
-                self.moderate(actor, &query, request).await.map(done)
-            }
+            (ns::MODERATION | FASTENING, true) => self.moderate(actor, &query, request).await.map(done),
             (ns::COMMANDS, true) => self.hat_command(actor, &query).await.map(Reply::Element),
             (ns::MAM | crate::archive::MAM_1, _) => self.open_archive(actor),
             (ns::PING, false) => Ok(Reply::Done),
@@ -327,6 +329,11 @@ impl Room {
         self.record.config.archived && self.router.modules().has_archives
     }
 
+    /// Whether occupants are warned with status 170 (section 14.3).
+    fn is_logged(&self) -> bool {
+        self.record.config.logged.unwrap_or_else(|| self.is_archived())
+    }
+
     fn own_message(&self, type_: Type) -> Stanza {
         Stanza::message(type_).with_from(self.jid.jid())
     }
@@ -356,9 +363,14 @@ impl Actor {
     }
 }
 
+/// Matches the local name only, because XML libraries write `xmlns=''` on children that were created without a namespace.
+fn child_named<'a>(parent: &'a Element, name: &str) -> Option<&'a Element> {
+    parent.find(name, parent.ns()).or_else(|| parent.elements().find(|child| child.name() == name))
+}
+
 /// The `<reason/>` in an element.
 fn reason_in(parent: &Element) -> Result<Option<String>, StanzaError> {
-    let reason = parent.find("reason", parent.ns()).map(Element::content).filter(|reason| !reason.is_empty());
+    let reason = child_named(parent, "reason").map(Element::content).filter(|reason| !reason.is_empty());
     reason.map(|reason| within("a reason", reason, TEXT_BYTES)).transpose()
 }
 

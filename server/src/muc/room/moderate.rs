@@ -5,10 +5,10 @@ use xmpp_core::{Element, StanzaError, Type, ns};
 
 use super::message::unplaced;
 use super::{Actor, Room, reason_in};
+use crate::archive::reference::FASTENING;
 use crate::muc::wire::Request;
 use crate::random::random_id;
 
-pub const FASTEN: &str = "urn:xmpp:fasten:0";
 pub const MODERATION_0: &str = "urn:xmpp:message-moderate:0";
 const RETRACTION_0: &str = "urn:xmpp:message-retract:0";
 
@@ -52,7 +52,7 @@ impl Room {
             .with_id(&id)
             .with_child(&told("retract").attr_opt("id", query.attribute("id")))
             .with_child(
-                &Element::new("apply-to", FASTEN).attr_opt("id", query.attribute("id")).child(former),
+                &Element::new("apply-to", FASTENING).attr_opt("id", query.attribute("id")).child(former),
             );
         self.say(unplaced(announcement, request)).await
     }

@@ -6,12 +6,12 @@ use aws_lc_rs::hmac;
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use tokio::time::Instant;
-use xmpp_core::{BareJid, Condition, Jid, Kind, Stanza, StanzaError, Type, ns};
+use xmpp_core::{BareJid, Condition, Jid, Kind, Stanza, StanzaError};
 
 use super::{Actor, Room};
 use crate::muc::affiliation::Role;
 use crate::muc::nick;
-use crate::muc::occupant::{Note, Occupant, Seat};
+use crate::muc::occupant::{Note, Occupant, Seat, without_forged};
 use crate::muc::wire::{Entry, Joiner, Outcome, Reply};
 
 /// Changes of one session's presence that are shown at once within ten seconds. Then the newest is, once a second.
@@ -235,18 +235,4 @@ impl Room {
         sessions.iter_mut().filter(|(old, _)| old.jid == seat.jid).for_each(|(old, _)| old.clone_from(seat));
         Ok(Reply::Resumed(occupant.clone()))
     }
-}
-
-/// Section 17.3: only the room speaks in its namespaces.
-fn without_forged(presence: &Stanza) -> Stanza {
-    let type_ = if presence.type_ == Type::Unavailable { Type::Unavailable } else { Type::None };
-    let mut kept =
-        Stanza { lang: presence.lang.clone(), payload: presence.payload.clone(), ..Stanza::presence(type_) };
-    kept.payload.retain(|child| {
-        !matches!(
-            child.ns,
-            ns::MUC | ns::MUC_USER | ns::OCCUPANT_ID | ns::HATS | "xmpp:prosody.im/protocol/hats:1"
-        )
-    });
-    kept
 }
