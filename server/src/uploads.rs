@@ -68,6 +68,7 @@ pub struct Uploads {
 /// Where a file is put, and where it is then.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Slot {
+    pub name: BlobName,
     pub put: String,
     pub get: String,
 }
@@ -168,16 +169,6 @@ impl Uploads {
         request: SlotRequest,
         terms: Terms,
     ) -> Result<Slot, SlotError> {
-        self.grant_named(owner, domain, request, terms).await.map(|(_, slot)| slot)
-    }
-
-    async fn grant_named(
-        &self,
-        owner: AccountNumber,
-        domain: &str,
-        request: SlotRequest,
-        terms: Terms,
-    ) -> Result<(BlobName, Slot), SlotError> {
         request.check(terms.max_file_bytes)?;
         // Nobody is to find out with his file in his hand.
         self.places.main().health().await.map_err(SlotError::Store)?;
@@ -211,7 +202,7 @@ impl Uploads {
         };
         let size = file.size;
         match self.store.write(Write::GrantFile { file, quota }).await {
-            Ok(_) => Ok((name, slot)),
+            Ok(_) => Ok(slot),
             Err(StoreError::Full(_)) => Err(self.quota_error(owner, quota, size).await),
             Err(error) => Err(SlotError::Store(error)),
         }
@@ -315,12 +306,12 @@ impl Uploads {
         if let Some(around) = self.places.main().around() {
             let valid = Duration::from_millis((until * 1000).saturating_sub(file.created));
             if let Some(put) = around.put_url(name, file.size, file.media_type.as_deref(), valid).await? {
-                return Ok(Slot { put, get });
+                return Ok(Slot { name: name.clone(), put, get });
             }
         }
         let signature = hmac::sign(&self.key, signed_text(&file.name, &file.title, until).as_bytes());
         let put = format!("{get}?until={until}&signature={}", hex::encode(signature.as_ref()));
-        Ok(Slot { put, get })
+        Ok(Slot { name: name.clone(), put, get })
     }
 
     /// Which part of the quota is used up, and when there will be room again.

@@ -23,9 +23,9 @@ impl Uploads {
     ) -> Result<Slot, SlotError> {
         let max_file_bytes = terms.max_file_bytes.min(FILE_MAX_BYTES);
         let terms = Terms { max_file_bytes, expire_after_days: Limit::None, ..terms };
-        let (name, slot) = self.grant_named(owner, domain, request, terms).await?;
+        let slot = self.grant_on(owner, domain, request, terms).await?;
         // After an error the client never learns the URL, and the unused slot expires.
-        self.add_profile_file(owner, name.as_str()).await.map_err(SlotError::Store)?;
+        self.add_profile_file(owner, slot.name.as_str()).await.map_err(SlotError::Store)?;
         Ok(slot)
     }
 
