@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use xmpp_core::{Element, ErrorType, StanzaError, ns};
 
+use super::offline::retrieval::{self, FLEXIBLE_OFFLINE};
 use crate::commands;
 use crate::module_registry::{self, Identity, Module, RegistryBuilder, Scope};
 use crate::pubsub::{Pubsub, Request};
@@ -13,6 +14,8 @@ use crate::router::hooks::{Answer, AnswerIq, Iq, IqResult, Target};
 
 pub struct Disco {
     pub pep: Option<Arc<Pubsub>>,
+    /// Accounts have the node of XEP-0013.
+    pub has_offline_node: bool,
 }
 
 impl Module for Disco {
@@ -42,6 +45,10 @@ impl AnswerIq for Disco {
             && let Some(answer) = commands::disco(&router.modules().commands(), iq)
         {
             return Answer::Now(Ok(Some(answer)));
+        }
+        let is_for_domain = matches!(iq.target, Target::Server(_) | Target::Service(_));
+        if self.has_offline_node && node == Some(FLEXIBLE_OFFLINE) && !is_for_domain {
+            return Answer::later(retrieval::disco(iq, router));
         }
         let own = iq.is_get().and_then(|()| {
             let answer = match iq.query.ns() == ns::DISCO_INFO {

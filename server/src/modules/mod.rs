@@ -125,7 +125,7 @@ pub fn install(parts: &Parts) -> Result<ModuleRegistry, Vec<String>> {
     add(true, Arc::new(privilege::Privilege { live: live() }));
     add(true, Arc::new(delegation::Delegation { live: live(), nested: Default::default() }));
     // Answers.
-    add(true, Arc::new(disco::Disco { pep: pep() }));
+    add(true, Arc::new(disco::Disco { pep: pep(), has_offline_node: on.offline.enabled }));
     add(true, Arc::new(contact::Contact { live: live() }));
     // These two know of a listener before they are told its capabilities.
     add(true, Arc::new(pubsub::PubsubService { pubsub: nodes(), enabled: on.pubsub.enabled }));

@@ -1,6 +1,8 @@
 //! Messages for those who are away (XEP-0160, with the hints of XEP-0334): names the recipient as the
 //! owner of what may wait. Where messages are saved before they are delivered it is this that saves
-//! them for those who are there, too. Of Flexible Offline Message Retrieval (XEP-0013), only the purge is supported.
+//! them for those who are there, too.
+
+pub mod retrieval;
 
 use std::sync::Arc;
 
@@ -13,11 +15,10 @@ use crate::module_registry::{Module, RegistryBuilder, Scope};
 use crate::router::hooks::{Answer, AnswerIq, Iq, IqResult, OnReceived, RoutedStanza, Verdict};
 use crate::router::quota::OfflineQuota;
 use crate::router::storable::is_queued;
-use crate::router::{Router, stanza_error, wait};
+use crate::router::{Router, wait};
 use crate::storage::AccountNumber;
 use crate::telemetry::bound::Bound;
-
-const FLEXIBLE_OFFLINE: &str = "http://jabber.org/protocol/offline";
+use retrieval::FLEXIBLE_OFFLINE;
 
 pub struct Offline {
     live: Arc<ArcSwap<Config>>,
@@ -43,22 +44,9 @@ impl Module for Offline {
     }
 }
 
-/// XEP-0013 section 2.7. Clients that catch up from the archive purge before their initial presence, to avoid duplicates.
 impl AnswerIq for Offline {
     fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
-        Answer::later(async move {
-            let account = iq.own(StanzaError::forbidden())?;
-            let is_purge = iq.query.find("purge", FLEXIBLE_OFFLINE).is_some();
-            match (iq.query.name(), is_purge, iq.is_set) {
-                ("offline", true, true) => {
-                    router.purge_backlog(account).await.map(|()| None).map_err(|error| stanza_error(&error))
-                }
-                ("offline", false, _) => {
-                    Err(StanzaError::feature_not_implemented().with_text("only purge is supported"))
-                }
-                _ => Err(StanzaError::bad_request()),
-            }
-        })
+        Answer::later(retrieval::answer(iq, router))
     }
 }
 

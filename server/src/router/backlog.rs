@@ -9,10 +9,9 @@ use xmpp_core::{BareJid, Element, Stanza, date, ns};
 
 use super::Router;
 use super::peers::{PeerReply, PeerRequest};
-use crate::accounts::AccountInfo;
 use crate::accounts::privacy::Traffic;
 use crate::session::{Delivery, Put, Session};
-use crate::storage::{MessageId, Saved, StoreError};
+use crate::storage::{AccountNumber, MessageId, Saved, StoreError};
 
 /// Messages read from the store at a time.
 const PAGE: usize = 64;
@@ -21,6 +20,44 @@ const READ_AGAIN: Duration = Duration::from_secs(1);
 
 /// How long another node may take to say what its sessions hold.
 const HELD: Duration = Duration::from_secs(1);
+
+/// A pass over an account's offline messages. It omits those that a session has received and not yet acknowledged
+/// (delivery: waits-until-acknowledged).
+pub struct OfflineCursor {
+    account: BareJid,
+    owner: AccountNumber,
+    held_elsewhere: HashSet<MessageId>,
+    after: MessageId,
+    /// Counted at the start, so that senders cannot prolong the pass.
+    left: usize,
+}
+
+impl OfflineCursor {
+    pub async fn open(
+        account: BareJid,
+        owner: AccountNumber,
+        router: &Router,
+    ) -> Result<OfflineCursor, StoreError> {
+        let left = router.store.count_waiting(owner).await? as usize;
+        let held_elsewhere = router.unacknowledged_elsewhere(&account).await;
+        Ok(OfflineCursor { account, owner, held_elsewhere, after: MessageId(0), left })
+    }
+
+    /// `None` at the end. A page before that may be empty.
+    pub async fn next_page(&mut self, router: &Router) -> Result<Option<Vec<Saved>>, StoreError> {
+        if self.left == 0 {
+            return Ok(None);
+        }
+        let mut page = router.store.waiting(self.owner, self.after, PAGE.min(self.left)).await?;
+        let Some(last) = page.last() else { return Ok(None) };
+        (self.after, self.left) = (last.id, self.left.saturating_sub(page.len()));
+        let sessions = router.sessions_of(&self.account);
+        page.retain(|Saved { id, .. }| {
+            !self.held_elsewhere.contains(id) && !sessions.iter().any(|s| s.has_unacknowledged(*id))
+        });
+        Ok(Some(page))
+    }
+}
 
 impl Router {
     /// Gives the session what waits for its account, in a task of its own that may wait for room in
@@ -82,7 +119,9 @@ impl Router {
                         .sessions_of(&account)
                         .iter()
                         .any(|s| s.id != session.id && s.has_unacknowledged(waiting.id));
-                if held || session.was_delivered(waiting.id) {
+                // XEP-0013 section 2.2. Newer messages may be live ones that found no room in the mailbox.
+                let is_left_to_client = session.retrieves_offline() && waiting.time <= session.opened;
+                if held || is_left_to_client || session.was_delivered(waiting.id) {
                     continue;
                 }
                 let stanza = match self.queued_stanza(session, &waiting) {
@@ -107,27 +146,6 @@ impl Router {
         }
     }
 
-    /// Removes an account's offline messages; its archive keeps them. Messages that a session has received and not yet
-    /// acknowledged stay (delivery: waits-until-acknowledged).
-    pub async fn purge_backlog(&self, account: &AccountInfo) -> Result<(), StoreError> {
-        // Senders must not be able to prolong the purge.
-        let mut left = self.store.count_waiting(account.number).await? as usize;
-        let held_elsewhere = self.unacknowledged_elsewhere(&account.jid).await;
-        let mut after = MessageId(0);
-        while left > 0 {
-            let page = self.store.waiting(account.number, after, PAGE.min(left)).await?;
-            let Some(last) = page.last() else { break };
-            (after, left) = (last.id, left.saturating_sub(page.len()));
-            let sessions = self.sessions_of(&account.jid);
-            for id in page.iter().map(|waiting| waiting.id) {
-                if !held_elsewhere.contains(&id) && !sessions.iter().any(|s| s.has_unacknowledged(id)) {
-                    self.store.acknowledged(account.number, id);
-                }
-            }
-        }
-        Ok(())
-    }
-
     /// What the account's sessions on other nodes hold (delivery: first-willing-session). A node that does not say so in time may
     /// be gone; what it holds comes twice rather than not at all.
     async fn unacknowledged_elsewhere(&self, account: &BareJid) -> HashSet<MessageId> {
@@ -147,7 +165,7 @@ impl Router {
 
     /// A saved message as it is given later: with its id, and with the time at which it came
     /// (XEP-0203; XEP-0160 section 3: `from` is the domain).
-    fn queued_stanza(&self, session: &Session, waiting: &Saved) -> Option<Stanza> {
+    pub fn queued_stanza(&self, session: &Session, waiting: &Saved) -> Option<Stanza> {
         let stanza = match Stanza::read(&waiting.stanza) {
             Ok(stanza) => stanza,
             Err(error) => {

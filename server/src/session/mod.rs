@@ -44,6 +44,8 @@ pub use registry::Sessions;
 /// presence, and the table is about to be told.
 const TRANSFERRED_IN: u16 = 256;
 const CHANGES_PRESENCE: u16 = 512;
+/// Its client retrieves offline messages itself (XEP-0013). A transfer to another node drops this flag.
+const RETRIEVES_OFFLINE: u16 = 1024;
 /// Its account has privacy lists (`privacy.rs`).
 const HAS_PRIVACY_LISTS: u16 = 1 << 15;
 
@@ -279,6 +281,14 @@ impl Session {
 
     pub fn changes_presence(&self) -> bool {
         self.flags.load(Ordering::SeqCst) & CHANGES_PRESENCE != 0
+    }
+
+    pub fn set_retrieves_offline(&self) {
+        self.flags.fetch_or(RETRIEVES_OFFLINE, Ordering::Relaxed);
+    }
+
+    pub fn retrieves_offline(&self) -> bool {
+        self.flags.load(Ordering::Relaxed) & RETRIEVES_OFFLINE != 0
     }
 
     /// All that it has asked for, as bits.
