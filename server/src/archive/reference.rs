@@ -57,6 +57,12 @@ pub fn may_be_retraction(stanza: &Stanza) -> bool {
     stanza.payload.has_ns(ns::RETRACTION) || stanza.payload.has_ns(FASTENING)
 }
 
+/// Whether the message retracts another, in either form. Other messages are rejected without parsing.
+#[inline]
+pub fn is_retraction(stanza: &Stanza) -> bool {
+    may_be_retraction(stanza) && matches!(Reference::of(stanza), Some(Reference::Retraction(_)))
+}
+
 /// Whether the message has a body, in plain text or encrypted.
 pub fn has_content(stanza: &Stanza) -> bool {
     stanza.payload.has("body", ns::CLIENT) || stanza.payload.has_ns(ns::ENCRYPTION)

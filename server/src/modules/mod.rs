@@ -112,6 +112,7 @@ pub fn install(parts: &Parts) -> Result<ModuleRegistry, Vec<String>> {
     // Records.
     add(on.offline.enabled, Arc::new(offline::Offline::new(live())));
     add(on.mam.enabled, Arc::new(mam::Mam::new(live())));
+    add(on.offline.enabled && !on.mam.enabled, Arc::new(mam::Retractions::default()));
 
     // Copies.
     add(on.carbons.enabled, Arc::new(carbons::Carbons::default()));

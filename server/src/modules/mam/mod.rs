@@ -12,28 +12,35 @@ use arc_swap::ArcSwap;
 use xmpp_core::{Jid, Kind, StanzaError, ns};
 
 use crate::accounts::AccountInfo;
-use crate::archive::reference::may_be_retraction;
+use crate::archive::reference::is_retraction;
 use crate::archive::{self, MAM_1, Source};
 use crate::config::Config;
 use crate::module_registry::{Module, RegistryBuilder, Scope};
+use crate::router::Router;
 use crate::router::hooks::{
     Answer, AnswerIq, Iq, IqResult, OnReceived, OnSent, RoutedStanza, Target, Verdict,
 };
 use crate::router::storable::is_archived;
-use crate::router::{Router, wait};
 use crate::storage::archive::RemoteJidHash;
 use resent::Resent;
+pub use retraction::Retractions;
 use retries::Retries;
 
 pub struct Mam {
     live: Arc<ArcSwap<Config>>,
     retries: Retries,
     resent: Resent,
+    retractions: Retractions,
 }
 
 impl Mam {
     pub fn new(live: Arc<ArcSwap<Config>>) -> Mam {
-        Mam { live, retries: Retries::default(), resent: Resent::default() }
+        Mam {
+            live,
+            retries: Retries::default(),
+            resent: Resent::default(),
+            retractions: Retractions::default(),
+        }
     }
 
     fn keeps(&self, account: &AccountInfo, peer: &Jid) -> bool {
@@ -102,13 +109,13 @@ impl OnSent for Mam {
         if routed.stanza.kind != Kind::Message {
             return Answer::Now(Verdict::Pass);
         }
-        if !may_be_retraction(&routed.stanza) {
+        if !is_retraction(&routed.stanza) {
             return self.archive_sent(routed, router);
         }
         Answer::later(async move {
-            match retraction::apply(routed, router).await {
-                Ok(()) => self.archive_sent(routed, router).get().await,
-                Err(_) => Verdict::Refuse(routed.refusal_if_unchecked()),
+            match self.retractions.on_sent(routed, router).get().await {
+                Verdict::Pass => self.archive_sent(routed, router).get().await,
+                refusal => refusal,
             }
         })
     }
@@ -123,14 +130,13 @@ impl OnReceived for Mam {
         if routed.stanza.kind != Kind::Message {
             return Answer::Now(Verdict::Pass);
         }
-        // The retraction of a local sender was applied when it was sent.
-        if routed.sender_account.is_some() || !may_be_retraction(&routed.stanza) {
+        if !retraction::is_remote_retraction(routed) {
             return self.archive_received(routed, router);
         }
         Answer::later(async move {
-            match retraction::apply(routed, router).await {
-                Ok(()) => self.archive_received(routed, router).get().await,
-                Err(_) => Verdict::Refuse(wait()),
+            match self.retractions.on_received(routed, router).get().await {
+                Verdict::Pass => self.archive_received(routed, router).get().await,
+                refusal => refusal,
             }
         })
     }
