@@ -76,6 +76,9 @@ struct Activity {
     /// The latest correction of the last message.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     correction: Option<MessageId>,
+    /// The newest correction that no [`Replay`] has resolved yet.
+    #[serde(skip)]
+    pending: MessageId,
 }
 
 /// The end of a conversation in an archive.
@@ -119,7 +122,11 @@ impl Activity {
                 }
                 false
             }
-            EventKind::Reference(Reference::Correction(_) | Reference::Retraction(_)) => true,
+            EventKind::Reference(Reference::Correction(_)) => {
+                self.pending = event.id;
+                true
+            }
+            EventKind::Reference(Reference::Retraction(_)) => true,
             EventKind::Reference(Reference::Displayed(_) | Reference::Reaction(_)) => {
                 if event.is_own {
                     self.seen = event.time;
@@ -127,6 +134,20 @@ impl Activity {
                 event.is_own && self.unread > 0
             }
         }
+    }
+
+    /// Applies a replay of all unread messages. The events after `counted_to` were taken in since the last one.
+    fn resolve(&mut self, replay: &Replay, read_to: MessageId, counted_to: MessageId) {
+        let orphans = replay.orphans_after(counted_to);
+        self.received += orphans;
+        self.unread = (self.unread + orphans).min(replay.unread_after(read_to));
+        self.seen = self.seen.max(replay.seen);
+        (self.last, self.time) = (self.last, self.time).max(replay.last.unwrap_or_default());
+    }
+
+    /// The newest stanza that the inbox may show. A correction outlives its original in the archive.
+    fn newest(&self) -> MessageId {
+        self.correction.unwrap_or(self.last).max(self.pending)
     }
 
     fn into_conversation(
@@ -228,26 +249,29 @@ impl Conversations<'_> {
                 break;
             }
         }
-        // A conversation goes with its last message.
+        // A conversation expires with its last message.
         let oldest = store
             .archived(own, &Filter::default(), End::Oldest, 1)
             .await?
             .first()
             .map_or(MessageId(u64::MAX), |saved| saved.id);
-        let mut lasts: Vec<MessageId> = summary.peers.values().map(|activity| activity.last).collect();
+        let mut lasts: Vec<MessageId> = summary.peers.values().map(Activity::newest).collect();
         lasts.sort_unstable();
         let least = lasts.iter().rev().nth(CONVERSATIONS - 1).map_or(oldest, |last| oldest.max(*last));
         summary
             .peers
-            .retain(|peer, activity| activity.last >= least && !self.router.has_rooms_at(peer.domain()));
+            .retain(|peer, activity| activity.newest() >= least && !self.router.has_rooms_at(peer.domain()));
         for peer in with_references {
             let Some(activity) = summary.peers.get_mut(&peer) else { continue };
             // If all is read, only the last message and its corrections matter.
             let read_to = if activity.unread == 0 { activity.last } else { MessageId(0) };
             let (replay, is_complete) = self.replay(self.chat_tail(&peer, summary.through, read_to)).await?;
-            activity.correction = replay.correction;
+            (activity.correction, activity.pending) = (replay.correction, MessageId(0));
             if is_complete {
-                activity.unread = activity.unread.min(replay.unread_after(read_to));
+                activity.resolve(&replay, read_to, before.0);
+            }
+            if activity.newest() < oldest {
+                summary.peers.remove(&peer);
             }
         }
         if before != (summary.through, summary.peers.len()) {
@@ -285,7 +309,7 @@ impl Conversations<'_> {
     /// Reads backwards until the last message and all unread ones are known. The flag is false if the pages end first.
     async fn replay(&self, tail: Tail<'_>) -> Result<(Replay, bool), StoreError> {
         let Tail { archive, mut filter, pages, read_to } = tail;
-        let (mut events, mut replay) = (Vec::new(), Replay::default());
+        let (mut events, mut replay, mut is_complete) = (Vec::new(), Replay::default(), false);
         for &limit in pages {
             let page = self.router.store.archived(archive, &filter, End::Newest, limit).await?;
             let event = |saved| match archive == self.account.number {
@@ -293,14 +317,16 @@ impl Conversations<'_> {
                 false => self.room_event(saved, archive),
             };
             events.splice(..0, page.iter().filter_map(event));
-            replay = Replay::of(&events, |id| self.router.stanza_ids.decode(archive, id));
+            let is_whole = page.len() < limit;
+            replay = Replay::of(&events, is_whole, |id| self.router.stanza_ids.decode(archive, id));
             filter.before = page.first().map(|oldest| oldest.id);
             let is_past_unread = filter.before <= Some(read_to.max(replay.read_to));
-            if page.len() < limit || (replay.last.is_some() && is_past_unread) {
-                return Ok((replay, true));
+            is_complete = is_whole || (replay.last.is_some() && is_past_unread);
+            if is_complete && !replay.has_unresolved_after(read_to) {
+                break;
             }
         }
-        Ok((replay, false))
+        Ok((replay, is_complete))
     }
 
     /// The summary counts by the archive alone. This applies the position that the account has set outside of it.
@@ -340,7 +366,8 @@ impl Conversations<'_> {
         let position = position.as_of(replay.seen);
         let unread = position.marked_unread() + replay.unread_after(since.max(position.counted_to()));
         let (last, time) = replay.last.unwrap_or_default();
-        Ok(Activity { last, time, received: 0, unread, seen: replay.seen, correction: replay.correction })
+        let Replay { seen, correction, .. } = replay;
+        Ok(Activity { last, time, unread, seen, correction, ..Activity::default() })
     }
 
     pub async fn last_message(&self, conversation: &Conversation) -> Result<Option<Stanza>, StanzaError> {

@@ -1,7 +1,7 @@
 //! The state of one conversation, computed from the end of its archive. A marker, correction, retraction or reaction
-//! acts on the message that it names, and is no message itself.
+//! acts on the message that it names, and is no message itself. Only a correction whose original is gone stands in for it.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 use xmpp_core::{BareJid, Stanza};
 
@@ -17,6 +17,7 @@ pub struct Event {
     pub is_own: bool,
     pub kind: EventKind,
     sender_ids: Vec<String>,
+    has_content: bool,
 }
 
 pub enum EventKind {
@@ -36,6 +37,10 @@ pub struct Replay {
     pub read_to: MessageId,
     /// The time at which the account last sent a message or a marker.
     pub seen: Millis,
+    /// The newest correction whose original may be older than the events.
+    unresolved: Option<MessageId>,
+    /// The corrections of others that stand in for their originals.
+    orphans: Vec<MessageId>,
     /// The messages of others that are not retracted.
     received: Vec<MessageId>,
 }
@@ -56,57 +61,78 @@ impl Event {
             None if has_content(stanza) => EventKind::Message,
             None => return None,
         };
-        Some(Event { id, time, author, is_own, kind, sender_ids: sender_ids(stanza) })
+        Some(Event {
+            id,
+            time,
+            author,
+            is_own,
+            kind,
+            sender_ids: sender_ids(stanza),
+            has_content: has_content(stanza),
+        })
     }
 }
 
 impl Replay {
-    /// `events` are in archive order. `stanza_id` decodes the ids that a room assigns, which markers in rooms use
-    /// (XEP-0333 section 4.3).
-    pub fn of(events: &[Event], stanza_id: impl Fn(&str) -> Option<MessageId>) -> Replay {
+    /// `events` are in archive order, and `is_whole` if the archive has no older ones. `stanza_id` decodes the ids that
+    /// a room assigns, which markers in rooms use (XEP-0333 section 4.3).
+    pub fn of(events: &[Event], is_whole: bool, stanza_id: impl Fn(&str) -> Option<MessageId>) -> Replay {
         let mut replay = Replay::default();
         let mut messages: Vec<Edited> = Vec::new();
-        // Indexes into `messages`. Only its author may edit a message, and the account marks only those of others.
+        // Indexes into `messages`. Only its author may edit a message.
         let mut by_author: HashMap<(&BareJid, &str), usize> = HashMap::new();
-        let mut of_others: HashMap<&str, usize> = HashMap::new();
+        let mut known_ids: HashSet<&str> = HashSet::new();
+        // The account marks only the stanzas of others.
+        let mut positions: HashMap<&str, MessageId> = HashMap::new();
         for event in events {
             let index = match &event.kind {
-                EventKind::Message | EventKind::Tombstone => {
-                    // XEP-0430 section 4: an own message shows that all earlier ones were read.
-                    if event.is_own {
-                        (replay.read_to, replay.seen) = (event.id, event.time);
-                    }
-                    let is_retracted = matches!(event.kind, EventKind::Tombstone);
-                    messages.push(Edited { event, correction: None, is_retracted });
-                    messages.len() - 1
-                }
+                EventKind::Message | EventKind::Tombstone => Some(replay.add(event, &mut messages)),
                 EventKind::Reference(Reference::Correction(id)) => {
-                    let Some(&index) = by_author.get(&(&event.author, id.as_str())) else { continue };
-                    if !messages[index].is_retracted {
-                        messages[index].correction = Some(event.id);
+                    if let Some(&index) = by_author.get(&(&event.author, id.as_str())) {
+                        if !messages[index].is_retracted {
+                            messages[index].correction = Some(event.id);
+                        }
+                        Some(index)
+                    } else if known_ids.contains(id.as_str()) {
+                        None
+                    } else if is_whole {
+                        // Clients show such a correction as a message. Later edits still name the original.
+                        let index = replay.add(event, &mut messages);
+                        replay.orphans.extend((!event.is_own).then_some(event.id));
+                        by_author.insert((&event.author, id.as_str()), index);
+                        if !event.is_own {
+                            positions.insert(id, event.id);
+                        }
+                        Some(index)
+                    } else {
+                        replay.unresolved = Some(event.id);
+                        None
                     }
-                    index
                 }
                 EventKind::Reference(Reference::Retraction(id)) => {
                     if let Some(&index) = by_author.get(&(&event.author, id.as_str())) {
                         (messages[index].correction, messages[index].is_retracted) = (None, true);
                     }
-                    continue;
+                    None
                 }
                 // The account has seen a message that it reacts to.
                 EventKind::Reference(Reference::Displayed(id) | Reference::Reaction(id)) => {
                     if event.is_own {
-                        let by_sender_id = || Some(messages[*of_others.get(id.as_str())?].event.id);
+                        let by_sender_id = || positions.get(id.as_str()).copied();
                         let named = stanza_id(id).or_else(by_sender_id).unwrap_or_default();
                         (replay.read_to, replay.seen) = (replay.read_to.max(named.min(event.id)), event.time);
                     }
-                    continue;
+                    None
                 }
             };
             for id in &event.sender_ids {
-                by_author.insert((&event.author, id.as_str()), index);
-                if !event.is_own {
-                    of_others.insert(id, index);
+                if let Some(index) = index {
+                    by_author.insert((&event.author, id.as_str()), index);
+                    known_ids.insert(id);
+                }
+                // An older client shows the fallback body of a reaction or retraction, and marks it as displayed.
+                if !event.is_own && (index.is_some() || event.has_content) {
+                    positions.insert(id, index.map_or(event.id, |index| messages[index].event.id));
                 }
             }
         }
@@ -115,6 +141,27 @@ impl Replay {
         let received = messages.iter().filter(|message| !message.event.is_own && !message.is_retracted);
         replay.received = received.map(|message| message.event.id).collect();
         replay
+    }
+
+    /// Appends a message, and returns its index.
+    fn add<'a>(&mut self, event: &'a Event, messages: &mut Vec<Edited<'a>>) -> usize {
+        // XEP-0430 section 4: an own message shows that all earlier ones were read.
+        if event.is_own {
+            (self.read_to, self.seen) = (event.id, event.time);
+        }
+        messages.push(Edited { event, correction: None, is_retracted: !event.has_content });
+        messages.len() - 1
+    }
+
+    /// Whether a correction could still turn out to be the last message or an unread one.
+    pub fn has_unresolved_after(&self, read_to: MessageId) -> bool {
+        let last = self.last.unwrap_or_default().0;
+        self.unresolved.is_some_and(|id| id > last.min(read_to.max(self.read_to)))
+    }
+
+    /// The number of received corrections after `id` that count as messages.
+    pub fn orphans_after(&self, id: MessageId) -> u64 {
+        self.orphans.iter().filter(|orphan| **orphan > id).count() as u64
     }
 
     /// The number of unread messages, given that those up to `read_to` are read too.
