@@ -84,7 +84,8 @@ impl Reader<'_> {
         if let Some(form) = Submitted::within(query) {
             self.read_form(&form.normalized()?, query.ns(), &mut read)?;
         }
-        if let Some(set) = query.find("set", ns::RSM) {
+        // MongooseIM does not check the namespace, and some of its apps omit it.
+        if let Some(set) = query.find("set", ns::RSM).or_else(|| query.find("set", query.ns())) {
             self.read_page(set, &mut read)?;
         }
         Ok(read)
@@ -93,7 +94,8 @@ impl Reader<'_> {
     fn read_form(&self, form: &Element, namespace: &str, query: &mut Query) -> Result<(), StanzaError> {
         let fields = || form.elements().filter(|element| element.is("field", ns::DATA_FORMS));
         let form_type = fields().find(|field| field.attribute("var") == Some("FORM_TYPE"));
-        if form_type.is_none_or(|field| value(field).as_deref() != Some(namespace)) {
+        // Apps written for MongooseIM send none.
+        if form_type.is_some_and(|field| value(field).as_deref() != Some(namespace)) {
             return Err(StanzaError::bad_request().with_text(format!("the form's FORM_TYPE is {namespace}")));
         }
         for field in fields() {
@@ -106,10 +108,21 @@ impl Reader<'_> {
                     query.filter.start = Some(date::parse_utc(&value()?).ok_or_else(|| unreadable(var))?)
                 }
                 "end" => query.filter.end = Some(date::parse_utc(&value()?).ok_or_else(|| unreadable(var))?),
-                "after-id" => query.filter.after = Some(self.id(&value()?, query)?),
-                "before-id" => query.filter.before = Some(self.id(&value()?, query)?),
+                "after-id" | "after_id" => query.filter.after = Some(self.id(&value()?, query)?),
+                "before-id" | "before_id" => query.filter.before = Some(self.id(&value()?, query)?),
                 "ids" => self.read_ids(field, query)?,
-                FULL_TEXT if self.full_text => query.filter.text = Some(read_text(value()?)?),
+                FULL_TEXT | "full-text-search" | "fulltext" if self.full_text => {
+                    query.filter.text = Some(read_text(value()?)?)
+                }
+                // MongooseIM's inclusive limits.
+                "from-id" | "from_id" => {
+                    query.filter.after = Some(MessageId(self.id(&value()?, query)?.0.saturating_sub(1)))
+                }
+                "to-id" | "to_id" => {
+                    query.filter.before = Some(MessageId(self.id(&value()?, query)?.0.saturating_add(1)))
+                }
+                // MongooseIM's hints that the count is not needed.
+                "simple" | "opt_count" => {}
                 // Section 4.1.7.
                 _ => {
                     let text = format!("the archive cannot be searched by {var:?}");
@@ -152,7 +165,7 @@ impl Reader<'_> {
 
     /// XEP-0059. What is not a number of messages is refused; the index of a page is not supported.
     fn read_page(&self, set: &Element, query: &mut Query) -> Result<(), StanzaError> {
-        let text = |name: &str| set.find(name, ns::RSM).map(|element| element.content().trim().to_owned());
+        let text = |name: &str| set.find(name, set.ns()).map(|element| element.content().trim().to_owned());
         if text("index").is_some() {
             return Err(StanzaError::feature_not_implemented().with_text("pages have no index"));
         }
