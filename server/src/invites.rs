@@ -215,7 +215,10 @@ impl Invites {
     /// Asks for a subscription, or approves one, in the name of an account of this server.
     pub async fn subscribe(&self, verb: Verb, from: &BareJid, to: &BareJid, router: &Arc<Router>) {
         let (config, mut request) = (self.config.load_full(), Vec::new());
-        Stanza::presence(Type::Subscribe).with_from(from.jid()).with_to(to.jid()).write(&mut request);
+        // Only a request is stored. Without a stanza, the router generates the presence of the verb's type.
+        if verb == Verb::Subscribe {
+            Stanza::presence(Type::Subscribe).with_from(from.jid()).with_to(to.jid()).write(&mut request);
+        }
         let write = Write::Subscribe {
             from_is_local: true,
             to_is_local: router.is_served(to.domain()),

@@ -54,6 +54,17 @@ async def an_invitation_makes_one_account_and_a_contact():
 
 
 @short
+async def an_invitation_approves_a_pending_request():
+    server = await Meerkat().start()
+    juliet, romeo = await client(server), await client(server)
+    romeo.send(f"<presence type='subscribe' to='{juliet.jid}'/>")
+    await juliet.expect("<presence", "type='subscribe'")
+    token = token_in(await juliet.ask(server.domain, command("urn:xmpp:invite#invite"), type="set"))
+    romeo.send(f"<presence type='subscribe' to='{juliet.jid}'><preauth xmlns='urn:xmpp:pars:0' token='{token}'/></presence>")
+    await romeo.expect("<presence", f"from='{juliet.jid}'", "type='subscribed'")
+
+
+@short
 async def a_captcha_takes_one_answer():
     server = await Meerkat("modules.register.captcha = true").start()
     script = await newcomer(server, "script")
