@@ -1,5 +1,6 @@
 """Clients of the barest kind."""
 import base64
+import hashlib
 import re
 import socket
 import ssl
@@ -7,6 +8,8 @@ import ssl
 
 class Client:
     """Logged in without TLS, with the password that everybody has."""
+
+    _sender = ""
 
     def __init__(self, address, name, resource):
         self.name = name
@@ -42,7 +45,7 @@ class Client:
     def ask(self, type, payload, to=""):
         """An IQ, and its answer."""
         to = f" to='{to}'" if to else ""
-        self.send(f"<iq type='{type}' id='asked'{to}>{payload}</iq>")
+        self.send(f"<iq type='{type}' id='asked'{to}{self._sender}>{payload}</iq>")
         said = self.hear("id='asked'")
         answer = said[said.rindex("<"):] + self.hear(">")
         if not answer.endswith("/>"):
@@ -68,6 +71,22 @@ class Client:
         while self._socket.recv(65536):
             pass
         self._socket.close()
+
+
+class Component(Client):
+    """Connected by XEP-0114."""
+
+    def __init__(self, address, name):
+        self._sender = f" from='{name}'"
+        super().__init__(address, name, None)
+
+    def _log_in(self, login, resource):
+        self.send("<stream:stream xmlns='jabber:component:accept' xmlns:stream='http://etherx.jabber.org/streams' "
+                  f"to='{self.name}'>")
+        self.hear(" id='")
+        digest = hashlib.sha1((self.hear("'")[:-1] + "secret").encode()).hexdigest()
+        self.send(f"<handshake>{digest}</handshake>")
+        self.hear("<handshake")
 
 
 class Device(Client):

@@ -39,10 +39,10 @@ def live(server, between):
         juliet.say(romeo, body)
     between(server)
     moved = server.says("mam", "cold", "move", "--before", "2100-01-01")
-    assert moved["messages"] == 4, moved
+    assert moved["messages"] == 4 + server.has_app_data, moved
     # In the database, and not in files.
     romeo.say(juliet, "It is my lady, O, it is my love!")
-    upload(server, romeo)
+    upload(server, romeo, "sonnet.txt")
 
     juliet.leave("in the chapel")
     until(lambda: server.says("session", "countSessions") == 1)
@@ -94,11 +94,10 @@ def keep_items(juliet, romeo):
                      "<never><jid>nurse@localhost</jid></never></prefs>")
 
 
-def upload(server, romeo):
+def upload(server, client, name, purpose=""):
     """A file whose content is its name."""
-    name = "sonnet.txt"
-    slot = romeo.ask("get", f"<request xmlns='urn:xmpp:http:upload:0' filename='{name}' size='{len(name)}' "
-                            "content-type='text/plain'/>", to="upload.localhost")
+    slot = client.ask("get", f"<request xmlns='urn:xmpp:http:upload:0' filename='{name}' size='{len(name)}' "
+                             f"content-type='text/plain'>{purpose}</request>", to="upload.localhost")
     path = html.unescape(re.search("<put url='https://files.example.com([^']*)'", slot)[1])
     put = urllib.request.Request(f"http://{server.address('http')}{path}", name.encode(), method="PUT",
                                  headers={"Content-Type": "text/plain"})

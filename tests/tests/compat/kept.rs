@@ -12,6 +12,7 @@ use sasl::client::mechanisms::Scram;
 use sasl::common::ChannelBinding;
 use sasl::common::scram::{Sha1, Sha256};
 
+use crate::app_data;
 use crate::client::Client;
 use crate::replies::{address, get};
 use crate::server::{Server, tool};
@@ -53,7 +54,8 @@ fn accept(url: &str) {
     tool(&["db", "accept", "--config", config.to_str().expect("UTF-8")], "").done();
 }
 
-fn finds_everything(version: &Path, store: &str, variables: &[(&str, &str)]) -> Server {
+/// Starts today's server on a copy of the version's data folder.
+pub fn open(version: &Path, store: &str, variables: &[(&str, &str)]) -> Server {
     let mut server = Server::absent();
     let mut tar = Command::new("tar");
     tar.arg("-xzf").arg(version.join(format!("{store}.tar.gz"))).arg("-C").arg(server.folder());
@@ -61,7 +63,11 @@ fn finds_everything(version: &Path, store: &str, variables: &[(&str, &str)]) -> 
     let config = version.join(format!("{store}.toml"));
     server.run(&[&[("MEERKAT_CONFIG", config.to_str().expect("UTF-8"))], variables].concat());
     server.started();
+    server
+}
 
+fn finds_everything(version: &Path, store: &str, variables: &[(&str, &str)]) -> Server {
+    let server = open(version, store, variables);
     let missing = say_again(&server, version, &format!("{store}.txt"), Kept::Values);
     assert_eq!(missing, [""; 0], "{} with {store}", version.display());
     passwords_are_good(&server);
@@ -70,9 +76,16 @@ fn finds_everything(version: &Path, store: &str, variables: &[(&str, &str)]) -> 
     juliet_finds_what_waits(&server);
     // What is new goes beside what is old.
     assert_eq!(server.json(&["mam", "verify"])["mam"]["verify"]["faults"], 0);
-    assert_eq!(server.json(&["mam", "count"])["mam"]["count"][0]["messages"], 9);
-    if text(version, &format!("{store}.txt")).contains("listRooms") {
+    assert_eq!(
+        server.json(&["mam", "count", "--user", "juliet@localhost"])["mam"]["count"][0]["messages"],
+        9
+    );
+    let transcript = text(version, &format!("{store}.txt"));
+    if transcript.contains("listRooms") {
         the_room_remembers(&server);
+    }
+    if transcript.contains(r#"["report", "list"]"#) {
+        app_data::is_in_effect(&server);
     }
     server
 }
@@ -110,7 +123,8 @@ fn content(element: &str) -> Vec<u8> {
 
 fn path_of_upload(server: &Server) -> String {
     let files = &server.json(&["upload", "list"])["upload"]["list"];
-    let url = files[0]["url"].as_str().expect("a URL");
+    let mut urls = files.as_array().expect("a list").iter().filter_map(|file| file["url"].as_str());
+    let url = urls.find(|url| url.ends_with("/sonnet.txt")).expect("a URL");
     url.strip_prefix("https://files.example.com").expect("as it is configured").to_owned()
 }
 

@@ -1,0 +1,48 @@
+//! The records of `tests/compat/app_data.py`. An export shows that they are stored; these checks show that they are
+//! understood.
+
+use crate::client::Client;
+use crate::server::Server;
+
+const ROOM: &str = "feast@conference.localhost";
+
+pub fn is_in_effect(server: &Server) {
+    let login = |name, resource| Client::login(server.client_port(), name, resource);
+    let (mut capulet, mut peter) = (login("capulet", "hall"), login("peter", "kitchen"));
+
+    let archive = ask(&mut capulet, "type='set'", "<query xmlns='urn:xmpp:mam:2'/>");
+    assert!(archive.contains("<retracted ") && !archive.contains("baggage"), "{archive}");
+    let inbox = ask(&mut capulet, "type='get'", "<inbox xmlns='urn:xmpp:inbox:1'/>");
+    assert!(inbox.contains("Thursday") && !inbox.contains("Wednesday"), "{inbox}");
+
+    // The request reads the list of earlier profile files.
+    let avatar = "<request xmlns='urn:xmpp:http:upload:0' filename='new.png' size='7'>\
+                  <profile xmlns='urn:xmpp:http:upload:purpose:0'/></request>";
+    let slot = ask(&mut capulet, "type='get' to='upload.localhost'", avatar);
+    assert!(slot.contains("<put "), "{slot}");
+
+    let history = ask(&mut capulet, &format!("type='set' to='{ROOM}'"), "<query xmlns='urn:xmpp:mam:2'/>");
+    assert!(history.contains("affiliation='owner'") && history.contains("role='moderator'"), "{history}");
+    let form = ask(&mut peter, &format!("type='get' to='{ROOM}'"), "<query xmlns='jabber:iq:register'/>");
+    let switch = form.split_once("}offline").and_then(|(_, rest)| rest.split_once("</field>"));
+    assert!(switch.is_some_and(|(field, _)| field.ends_with("<value>1</value>")), "{form}");
+
+    // The default privacy list denies messages from a roster group.
+    let mut mercutio = login("mercutio", "street");
+    mercutio.send("<message to='capulet@localhost' type='chat'><body>A plague</body></message>");
+    assert!(mercutio.hear("</message>").contains("<service-unavailable "));
+
+    // The push registration has an encryption key.
+    let mut service = login("herald", "push");
+    peter.send("<message to='capulet@localhost' type='chat'><body>Supper is served</body></message>");
+    let notification = service.hear("</iq>");
+    assert!(notification.contains("<encrypted xmlns='tigase:push:encrypt:0'"), "{notification}");
+}
+
+/// Returns all that the client receives up to the end of the answer. A ping marks that end.
+pub fn ask(client: &mut Client, attributes: &str, payload: &str) -> String {
+    client.send(&format!("<iq {attributes} id='request'>{payload}</iq>"));
+    let received = client.hear("id='request'");
+    client.send("<iq type='get' id='end'><ping xmlns='urn:xmpp:ping'/></iq>");
+    received + &client.hear("id='end'")
+}

@@ -1,0 +1,45 @@
+//! Records that an earlier release would misread are refused until the upgrade is finished (docs/upgrade.md).
+
+use std::path::Path;
+
+use crate::app_data::ask;
+use crate::client::Client;
+use crate::kept::open;
+use crate::server::tool;
+
+const PRIVACY_LIST: &str = "<query xmlns='jabber:iq:privacy'><list name='quiet'>\
+                            <item action='deny' order='1'><message/></item></list></query>";
+const BLOCK: &str = "<block xmlns='urn:xmpp:blocking'><item jid='tybalt@localhost'/></block>";
+const CONTACT: &str = "<query xmlns='jabber:iq:roster'><item jid='\u{1f98a}@montague.example'/></query>";
+
+#[test]
+fn privacy_lists_and_new_jids_wait_for_the_finished_upgrade() {
+    let version = Path::new(env!("CARGO_MANIFEST_DIR")).join("compat/6676382");
+    let mut server = open(&version, "sqlite", &[]);
+    let mut romeo = Client::login(server.client_port(), "romeo", "orchard");
+    let refusal = ask(&mut romeo, "type='set'", PRIVACY_LIST);
+    assert!(refusal.contains("type='wait'") && refusal.contains("upgrade"), "{refusal}");
+    let refusal = ask(&mut romeo, "type='set'", CONTACT);
+    assert!(refusal.contains("<jid-malformed "), "{refusal}");
+    succeeds(&mut romeo, BLOCK);
+    let export = server.json(&["account", "exportData", "--user", "romeo@localhost"]).to_string();
+    assert!(!export.contains("privacy"), "{export}");
+
+    let (config, data) = (version.join("sqlite.toml"), server.data());
+    let config = config.to_str().expect("UTF-8");
+    tool(&["db", "migrate", "--finish", "--config", config, "--data", &data.to_string_lossy()], "").done();
+    succeeds(&mut romeo, PRIVACY_LIST);
+
+    // A running server notices the new JID rules only at its next poll.
+    drop(romeo);
+    server.ctl(&["stop"]).done();
+    server.wait();
+    server.run(&[("MEERKAT_CONFIG", config)]);
+    server.started();
+    succeeds(&mut Client::login(server.client_port(), "romeo", "orchard"), CONTACT);
+}
+
+fn succeeds(client: &mut Client, payload: &str) {
+    let answer = ask(client, "type='set'", payload);
+    assert!(!answer.contains("<error"), "{payload}: {answer}");
+}
