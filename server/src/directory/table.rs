@@ -33,6 +33,8 @@ pub fn cleaned(bytes: &[u8]) -> Result<AccountList, TableError> {
     let text = saved_text::decoded(bytes).map_err(TableError::Encoding)?;
     // Lines of old Macs end with it alone.
     let text = if text.contains('\n') { text } else { text.replace('\r', "\n") };
+    // Files that were joined with `cat` have a byte order mark each.
+    let text = text.replace("\n\u{feff}", "\n");
     let (said, text) = match text.strip_prefix("sep=") {
         // So a spreadsheet is told of its separator.
         Some(rest) => {
@@ -327,6 +329,7 @@ mod tests {
                 "id,user,domain,password,seen\n1,romeo,localhost,art thou,x\n2,juliet,localhost,\"a,b;c\",\n"
                     .to_owned(),
             ),
+            ("joined files", CLEAN.replace("juliet", "\u{feff}juliet")),
             ("old lines", CLEAN.replace('\n', "\r")),
             ("Windows lines", CLEAN.replace('\n', "\r\n")),
         ] {
