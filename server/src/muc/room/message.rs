@@ -8,7 +8,7 @@ use xmpp_core::{ChildRef, Jid, Kind, Stanza, StanzaError, Type, ns};
 use super::moderate::MODERATION_0;
 use super::repeats::Archived;
 use super::{Actor, Origin, Room, Tenure};
-use crate::archive::reference::{FASTENING, Reference};
+use crate::archive::reference::{self, FASTENING};
 use crate::muc::affiliation::{Affiliation, Role};
 use crate::muc::config::{TEXT_BYTES, within};
 use crate::muc::is_light;
@@ -29,10 +29,9 @@ pub fn is_plain(request: &Request) -> bool {
     !is_retraction(stanza) && (!is_subject(stanza) || is_light(&room.bare()))
 }
 
+/// Includes malformed ones, which `retract` rejects.
 fn is_retraction(stanza: &Stanza) -> bool {
-    stanza.payload.has_ns(ns::RETRACTION)
-        || (stanza.payload.has_ns(FASTENING)
-            && matches!(Reference::of(stanza), Some(Reference::Retraction(_))))
+    stanza.payload.has_ns(ns::RETRACTION) || reference::is_retraction(stanza)
 }
 
 pub fn is_subject(stanza: &Stanza) -> bool {
