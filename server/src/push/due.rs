@@ -11,6 +11,7 @@ use xmpp_core::BareJid;
 
 use super::Push;
 use super::news::{News, Priority, Topic};
+use super::read::Read;
 use super::send::{FIRST_RETRY, TryAgain};
 use crate::rate_limit::RateLimit;
 use crate::retention::DAY;
@@ -130,9 +131,12 @@ impl AllDue {
         self.by_account.lock().get(account).into_iter().flatten().for_each(|due| due.changed.notify_one());
     }
 
-    pub(super) fn mark_read(&self, account: &BareJid, peer: &BareJid, is_groupchat: bool) {
+    pub(super) fn mark_read(&self, account: &BareJid, peer: &BareJid, is_groupchat: bool, read: Read) {
         let is_read = |news: &News| {
-            !news.is_mixed && news.from.bare_str() == peer.as_str() && news.is_groupchat() == is_groupchat
+            !news.is_mixed
+                && news.from.bare_str() == peer.as_str()
+                && news.is_groupchat() == is_groupchat
+                && read.covers(news)
         };
         self.by_account
             .lock()

@@ -45,19 +45,11 @@ impl Filter<'_> {
     }
 
     async fn apply_to_groupchat(&self, news: &News, room: &BareJid) -> Result<Option<News>, StoreError> {
-        let rule = self.rule_for(room);
-        let by_rule = rule.map_or(Notify::Always, |rule| rule.notify);
+        let by_rule = self.setting_of_device(news, room).await?;
         if by_rule == Notify::Never {
             return Ok(None);
         }
-        if self.extensions.rooms.is_some() {
-            let member = self.membership(room).await?;
-            // An unlisted room is muted, unless the account has become its member since the list was sent. The room itself
-            // leaves out an absent member who has switched it off, but not a hibernating occupant.
-            if member.map_or(rule.is_none(), |member| member.offline == Some(false)) {
-                return Ok(None);
-            }
-        }
+        let rule = self.rule_for(room);
         let bookmark = self.bookmark(room).await?;
         match by_rule.min(bookmark.as_ref().and_then(setting_in).unwrap_or(Notify::Always)) {
             Notify::Never => Ok(None),
@@ -78,6 +70,29 @@ impl Filter<'_> {
             }
             Notify::OnMention | Notify::Always => Ok(Some(news.clone())),
         }
+    }
+
+    /// The result of Tigase's filters and the room's switch.
+    async fn setting_of_device(&self, news: &News, room: &BareJid) -> Result<Notify, StoreError> {
+        let has_list = self.extensions.rooms.is_some();
+        if !has_list && !self.extensions.ignores_unknown {
+            return Ok(Notify::Always);
+        }
+        let member = self.membership(room).await?;
+        let switch = member.as_ref().and_then(|member| member.offline);
+        let is_from_stranger =
+            news.author.as_ref().is_some_and(|author| self.account.contact(&author.bare()).is_none());
+        Ok(match (self.rule_for(room), switch) {
+            // The room itself leaves out an absent member who has switched it off, but not a hibernating occupant.
+            (_, Some(false)) if has_list => Notify::Never,
+            (Some(rule), Some(true)) if rule.until_switched_on => Notify::Always,
+            (Some(rule), _) => rule.notify,
+            // Anybody can make the user a member of a room.
+            (None, None) if self.extensions.ignores_unknown && is_from_stranger => Notify::Never,
+            // An unlisted room is muted, unless the account has become its member since the list was sent.
+            (None, _) if has_list && member.is_none() => Notify::Never,
+            (None, _) => Notify::Always,
+        })
     }
 
     fn rule_for(&self, room: &BareJid) -> Option<&RoomRule> {

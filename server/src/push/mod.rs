@@ -11,6 +11,7 @@ mod due;
 mod filter;
 pub mod gateway;
 mod news;
+mod read;
 mod recover;
 mod retractions;
 mod rooms;
@@ -25,11 +26,9 @@ use arc_swap::ArcSwap;
 use cluster::{Entry, SessionId};
 use parking_lot::Mutex;
 use tokio::sync::Semaphore;
-use xmpp_core::{BareJid, Jid, Stanza, Type, ns};
+use xmpp_core::{BareJid, Jid, Stanza, Type};
 
 use crate::accounts::AccountInfo;
-use crate::accounts::privacy::Traffic;
-use crate::archive::reference::may_be_retraction;
 use crate::config::Config;
 use crate::router::Router;
 use crate::router::hooks::Delivered;
@@ -41,6 +40,7 @@ use crate::telemetry::bound::Bound;
 use due::{AllDue, Unacknowledged};
 use gateway::Gateway;
 use news::{News, Priority, Topic};
+use read::Read;
 pub use recover::Recovery;
 use retractions::Retractions;
 use rooms::RoomQueues;
@@ -76,15 +76,11 @@ impl Push {
     pub fn handle_delivered(self: &Arc<Self>, delivered: &Delivered<'_>, router: &Arc<Router>) {
         let stanza = delivered.stanza;
         let sessions = delivered.recipient.sessions;
-        if let Some(((_, reader), peer)) = delivered.sender.session.zip(stanza.to.as_ref())
-            && stanza.payload.has("displayed", ns::CHAT_MARKERS)
-        {
-            self.due.mark_read(&reader.bare(), &peer.bare(), false);
+        if router.metrics.push.due.value() > 0 {
+            self.cancel_if_read(delivered, router);
         }
         let Some((account, original)) = delivered.recipient.with_push.zip(delivered.original) else { return };
-        if let Some(from) = stanza.from.as_ref().filter(|_| may_be_retraction(stanza)) {
-            self.retractions.record(from.bare(), router.now());
-        }
+        self.retractions.record(stanza, router.now());
         let Some(mut news) = News::of(stanza, delivered.saved, delivered.time) else { return };
         let local = |entry: &Entry| router.sessions.find(entry.session);
         for device in account.push.iter().filter(|device| is_for(device, stanza)) {
@@ -106,7 +102,7 @@ impl Push {
                 let address =
                     directed.iter().find(|to| to.is_full() && to.bare_str() == news.from.bare_str());
                 if address == Some(&news.from) {
-                    self.due.mark_read(&account.jid, &news.from.bare(), true);
+                    self.due.mark_read(&account.jid, &news.from.bare(), true, Read::All);
                     continue;
                 }
                 news.nick = address.and_then(Jid::resource).map(str::to_owned);
@@ -122,6 +118,20 @@ impl Push {
         }
     }
 
+    /// The sender may have read the conversation in which its other devices are about to be notified.
+    fn cancel_if_read(&self, delivered: &Delivered<'_>, router: &Router) {
+        let stanza = delivered.stanza;
+        let Some(((id, reader), peer)) = delivered.sender.session.zip(stanza.to.as_ref()) else { return };
+        // Spares the messages of accounts without push the lock.
+        let lacks_push =
+            |session: Arc<Session>| session.info.load().as_ref().is_some_and(|own| own.push.is_empty());
+        if !router.sessions.find(id).is_some_and(lacks_push)
+            && let Some(read) = Read::of(stanza)
+        {
+            self.due.mark_read(&reader.bare(), &peer.bare(), stanza.type_ == Type::Groupchat, read);
+        }
+    }
+
     /// This node answers for all devices of these accounts, wherever they are.
     pub fn handle_unattended(
         self: &Arc<Self>,
@@ -130,6 +140,7 @@ impl Push {
         accounts: Vec<BareJid>,
         router: &Arc<Router>,
     ) {
+        self.retractions.record(message, router.now());
         let news = News::of(message, saved, router.now());
         let Some(news) = news.filter(|news| news.priority() > Priority::Silent) else { return };
         let Ok(turn) = self.look_ups.clone().try_acquire_owned() else {
@@ -225,7 +236,7 @@ impl Push {
     ) {
         // A local room has notified the member that it forwards a mention to.
         let is_repeated = news.topic == Topic::ForwardedMention && router.has_rooms_at(news.from.domain());
-        let is_denied = account.denies(None, Traffic::Message, &news.from);
+        let is_denied = news.is_denied_by(account);
         if news.from.bare() != account.jid && !is_denied && !account.banned && !is_repeated {
             due::add(self, &account.jid, device.registration, news.clone(), given, router);
         }

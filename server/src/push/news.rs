@@ -4,6 +4,9 @@ use std::sync::Arc;
 
 use xmpp_core::{BareJid, ChildRef, Element, Jid, Kind, Stanza, Type, ns};
 
+use super::read::MessageIds;
+use crate::accounts::AccountInfo;
+use crate::accounts::privacy::Traffic;
 use crate::archive::reference::{Reference, may_be_retraction};
 use crate::router::storable::{FORWARDED_MENTIONS, JINGLE_MESSAGE, JINGLE_MESSAGE_1};
 use crate::storage::{MessageId, Millis};
@@ -63,6 +66,9 @@ pub enum Topic {
 #[derive(Clone)]
 pub struct News {
     pub from: Jid,
+    /// The real JID of a room message's sender, which only the room's owner node knows.
+    pub author: Option<Jid>,
+    pub ids: MessageIds,
     pub topic: Topic,
     /// `None` for an encrypted message, whose body is only a fallback.
     pub body: Option<Arc<str>>,
@@ -129,7 +135,8 @@ impl Topic {
 
     fn of_child(child: &ChildRef) -> Option<Topic> {
         match (child.ns, child.name) {
-            (ns::CLIENT, "body") => Some(Topic::Chat),
+            // The service messages of MUC Light have an empty body.
+            (ns::CLIENT, "body") => (!child.raw().ends_with(b"/>")).then_some(Topic::Chat),
             (namespace, name) if SHOWN_WITHOUT_BODY.contains(&(namespace, name)) => Some(Topic::Chat),
             (JINGLE_MESSAGE | JINGLE_MESSAGE_1, "propose") => Some(Topic::Call),
             (JINGLE_MESSAGE | JINGLE_MESSAGE_1, "retract") => Some(Topic::MissedCall),
@@ -154,6 +161,8 @@ impl News {
     pub fn new(from: Jid, topic: Topic, time: Millis) -> News {
         News {
             from,
+            author: None,
+            ids: MessageIds::default(),
             topic,
             body: None,
             inviter: None,
@@ -172,10 +181,11 @@ impl News {
     pub fn of(stanza: &Stanza, id: Option<MessageId>, time: Millis) -> Option<News> {
         let topic = Topic::of(stanza)?;
         let mut news = News { id: id.unwrap_or_default(), ..News::new(stanza.from.clone()?, topic, time) };
+        news.ids = MessageIds::of(stanza);
         let is_encrypted = stanza.payload.children().any(|child| is_encryption(&child));
         if !is_encrypted
             && topic != Topic::Update
-            && let Some(body) = stanza.payload.text_of("body", ns::CLIENT)
+            && let Some(body) = stanza.payload.text_of("body", ns::CLIENT).filter(|body| !body.is_empty())
         {
             news.body = Some(truncated(&body, BODY_CHARACTERS).into());
         }
@@ -195,6 +205,10 @@ impl News {
     /// A private message comes from a room's JID too, but is another conversation.
     pub fn is_groupchat(&self) -> bool {
         matches!(self.topic, Topic::Groupchat | Topic::Mention | Topic::ForwardedMention)
+    }
+
+    pub fn is_denied_by(&self, account: &AccountInfo) -> bool {
+        self.author.iter().chain([&self.from]).any(|sender| account.denies(None, Traffic::Message, sender))
     }
 
     pub fn is_same_conversation(&self, other: &News) -> bool {
@@ -220,8 +234,9 @@ impl News {
         // A later message must not hide a mention from the filter.
         let hides_mention = is_same && newer.topic == Topic::Groupchat && self.topic > Topic::Groupchat;
         let is_newer_shown = ends_call || (newer.priority() >= self.priority() && !hides_mention);
+        let ids = if newer.priority() > Priority::Silent { &newer.ids } else { &self.ids }.clone();
         let shown = if is_newer_shown { newer } else { self };
-        News { messages, id, time, grace, is_mixed, excerpts, ..shown }
+        News { messages, id, ids, time, grace, is_mixed, excerpts, ..shown }
     }
 }
 

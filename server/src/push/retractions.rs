@@ -7,9 +7,10 @@ use std::num::NonZeroUsize;
 
 use lru::LruCache;
 use parking_lot::Mutex;
-use xmpp_core::BareJid;
+use xmpp_core::{BareJid, Stanza};
 
 use super::news::News;
+use crate::archive::reference::may_be_retraction;
 use crate::storage::Millis;
 
 /// Senders and rooms whose last retraction is remembered.
@@ -27,8 +28,11 @@ impl Default for Retractions {
 }
 
 impl Retractions {
-    pub fn record(&self, peer: BareJid, now: Millis) {
-        self.0.lock().put(peer, now);
+    /// Does nothing unless the message may be a retraction.
+    pub fn record(&self, message: &Stanza, now: Millis) {
+        if let Some(from) = message.from.as_ref().filter(|_| may_be_retraction(message)) {
+            self.0.lock().put(from.bare(), now);
+        }
     }
 
     pub fn remove_text(&self, news: &mut News) {

@@ -96,7 +96,8 @@ fn read_rule(room: &Element) -> Result<RoomRule, StanzaError> {
         Some("never") => Notify::Never,
         _ => return Err(StanzaError::bad_request().with_text("allow must be always, mentioned or never")),
     };
-    Ok(RoomRule { room: read_jid(room)?, notify, nick: room.attribute("nick").map(str::to_owned) })
+    let nick = room.attribute("nick").map(str::to_owned);
+    Ok(RoomRule { room: read_jid(room)?, notify, nick, until_switched_on: false })
 }
 
 fn read_jid(item: &Element) -> Result<BareJid, StanzaError> {

@@ -60,6 +60,9 @@ pub struct RoomRule {
     pub room: BareJid,
     pub notify: Notify,
     pub nick: Option<String>,
+    /// The server has added the rule for an unlisted room. It lapses when the user turns the room's switch on.
+    #[serde(default, rename = "untilSwitchedOn", skip_serializing_if = "std::ops::Not::not")]
+    pub until_switched_on: bool,
 }
 
 /// The messages of a room that cause a notification, fewest first.

@@ -232,9 +232,16 @@ async fn mute_unlisted(
 ) -> Result<(), StoreError> {
     /// Further unlisted rooms notify.
     const MUTED_ROOMS: usize = 200;
-    let rooms = rooms_of(&*router.store, account).await?.into_iter().map(|(_, room, _)| room);
-    let unlisted = rooms.filter(|room| rules.iter().all(|rule| rule.room != *room)).take(MUTED_ROOMS);
-    let muted: Vec<_> = unlisted.map(|room| RoomRule { room, notify: Notify::Never, nick: None }).collect();
+    let rooms = rooms_of(&*router.store, account).await?.into_iter();
+    let unlisted = rooms.filter(|(_, room, _)| rules.iter().all(|rule| rule.room != *room)).take(MUTED_ROOMS);
+    let muted: Vec<_> = unlisted
+        .map(|(_, room, member)| RoomRule {
+            room,
+            notify: Notify::Never,
+            nick: None,
+            until_switched_on: member.offline != Some(true),
+        })
+        .collect();
     rules.extend(muted);
     Ok(())
 }

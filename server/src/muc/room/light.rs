@@ -296,6 +296,7 @@ impl Room {
         let drafts = self.is_archived().then(|| self.draft(&archived));
         let id = self.save(drafts.into_iter().collect()).await.ok().and_then(|mut ids| ids.pop());
         self.append(live, id);
+        self.notify_added(&newcomers, &request.from.jid.bare());
         for jid in newcomers {
             self.light_member(&jid)
                 .into_iter()

@@ -53,6 +53,20 @@ impl Room {
         }
     }
 
+    /// MUC Light adds members without asking them. To their devices that is an invitation.
+    pub(super) fn notify_added(&self, added: &[BareJid], by: &BareJid) {
+        let added: Vec<BareJid> = added.iter().filter(|jid| *jid != by).cloned().collect();
+        if added.is_empty() {
+            return;
+        }
+        let invite = Element::new("invite", ns::MUC_USER).attr("from", by);
+        let invitation =
+            self.own_message(Type::None).with_child(&Element::new("x", ns::MUC_USER).child(invite));
+        for (_, hook) in &self.router.modules().delivered {
+            hook.on_unattended(&invitation, None, &added, &self.router);
+        }
+    }
+
     /// True if the member gets a push notification for every message while not in the room.
     fn is_notified(&self, member: &Member) -> bool {
         member.affiliation >= Affiliation::Member

@@ -5,11 +5,11 @@ use std::sync::Arc;
 use ahash::{HashMap, HashSet};
 use xmpp_core::{BareJid, Jid};
 
+use super::Side;
 use super::pace::Pace;
 use super::round::{Round, Snapshot};
-use super::{Side, is_read_marker};
-use crate::archive::reference::may_be_retraction;
 use crate::push::news::{News, Topic};
+use crate::push::read::Read;
 use crate::push::{Push, session_of};
 use crate::router::Router;
 use crate::router::hooks::RoomMessage;
@@ -18,23 +18,20 @@ use crate::router::storable::forbids_storing;
 impl Push {
     /// Called on the room's task.
     pub fn handle_room_message(self: &Arc<Self>, message: &RoomMessage<'_>, router: &Arc<Router>) {
-        if may_be_retraction(message.stanza) {
-            self.retractions.record(message.room.clone(), router.now());
-        }
+        self.retractions.record(message.stanza, router.now());
+        let Some(read) = Read::of(message.stanza) else { return };
+        let sender = message.sender.bare();
+        self.due.mark_read(&sender, message.room, true, read);
         // An absent member would not find a `<no-store/>` message in the archive.
         let news = News::of(message.stanza, None, router.now()).filter(|_| !forbids_storing(message.stanza));
-        if news.is_none() && !is_read_marker(message.stanza) {
-            return;
-        }
-        let sender = message.sender.bare();
-        self.due.mark_read(&sender, message.room, true);
         let mut rounds = self.rooms.members.lock();
-        let Some(news) = news else {
-            return rounds
-                .get_mut(message.room)
-                .into_iter()
-                .for_each(|round| round.mark_read(sender.clone()));
+        let Some(mut news) = news else {
+            if let Some(round) = rounds.get_mut(message.room) {
+                round.mark_read(sender, read);
+            }
+            return;
         };
+        news.author = Some(message.sender.clone());
         let round = self.round(&mut rounds, Side::Members, message.room, router);
         match round.members.as_mut().filter(|snapshot| snapshot.version == message.version) {
             Some(snapshot) => snapshot.is_stale = true,
@@ -51,7 +48,7 @@ impl Push {
                 .insert(account.clone(), earlier.into_iter().fold(mention, |new, old| old.join(new)));
         }
         round.push(news);
-        round.mark_read(sender);
+        round.mark_read(sender, read);
     }
 
     pub(super) async fn notify_members(

@@ -15,7 +15,7 @@ use std::sync::Arc;
 use ahash::HashMap;
 use parking_lot::Mutex;
 use tokio::sync::Semaphore;
-use xmpp_core::{BareJid, Stanza, ns};
+use xmpp_core::BareJid;
 
 use super::Push;
 use crate::router::Router;
@@ -99,8 +99,4 @@ impl Push {
         }
         Some(round)
     }
-}
-
-fn is_read_marker(stanza: &Stanza) -> bool {
-    stanza.payload.has("displayed", ns::CHAT_MARKERS)
 }

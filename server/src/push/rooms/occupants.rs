@@ -1,18 +1,19 @@
 //! Notifies the devices whose session is in the room. Runs on the node of the session.
 
+use std::cell::LazyCell;
 use std::sync::Arc;
 
-use xmpp_core::{BareJid, Jid};
+use xmpp_core::{BareJid, Jid, ns};
 
+use super::Side;
 use super::pace::Pace;
 use super::round::{Occupant, Round};
-use super::{Side, is_read_marker};
 use crate::accounts::AccountInfo;
 use crate::accounts::privacy::Traffic;
-use crate::archive::reference::may_be_retraction;
 use crate::push::Push;
 use crate::push::due::Unacknowledged;
-use crate::push::news::{News, Priority, Topic};
+use crate::push::news::{News, Priority};
+use crate::push::read::Read;
 use crate::router::Router;
 use crate::router::hooks::{OwnCopies, RoomBatch, RoomReader};
 use crate::session::{Delivery, Session};
@@ -21,7 +22,10 @@ use crate::session::{Delivery, Session};
 struct Relevant<'a> {
     index: usize,
     from: &'a Jid,
-    is_notable: bool,
+    /// XEP-0421. It is the same for all nicks of an account.
+    occupant_id: Option<String>,
+    /// `All` for a message that deserves a notification.
+    read: Read,
     /// The notable messages of the batch up to and including this one.
     notable_so_far: u64,
 }
@@ -29,8 +33,10 @@ struct Relevant<'a> {
 /// What a batch means for one session.
 struct Reading<'a> {
     reader: RoomReader<'a>,
-    /// The user has written or sent a marker, on any device, and has therefore read this many notable messages.
-    read: Option<u64>,
+    /// How far the user has read, on any device.
+    read: Option<Read>,
+    /// The notable messages of the batch up to the user's own last one.
+    skipped: u64,
     /// The index of the newest message to notify of.
     newest: Option<usize>,
     is_connected: bool,
@@ -38,22 +44,22 @@ struct Reading<'a> {
 
 impl Push {
     /// Called on the replica's task, so the work per reader adds to the room's latency.
-    pub fn handle_room_delivery(
+    pub fn handle_room_delivery<'a>(
         self: &Arc<Self>,
         batch: &RoomBatch<'_>,
-        readers: &mut dyn Iterator<Item = RoomReader<'_>>,
+        readers: &mut dyn Iterator<Item = RoomReader<'a>>,
         copies: &mut OwnCopies,
         router: &Arc<Router>,
     ) {
         let RoomBatch { room, deliveries } = *batch;
-        if deliveries.iter().any(|delivery| may_be_retraction(&delivery.stanza)) {
-            self.retractions.record(room.clone(), router.now());
-        }
-        let relevant = classify(deliveries);
-        if relevant.is_empty() {
-            return;
-        }
-        let readings: Vec<_> = readers.filter_map(|reader| Reading::of(reader, &relevant)).collect();
+        deliveries.iter().for_each(|delivery| self.retractions.record(&delivery.stanza, router.now()));
+        let relevant = LazyCell::new(|| classify(deliveries));
+        let reading = |reader: RoomReader<'a>| {
+            let account = reader.session.info.load();
+            let account = account.as_deref().filter(|account| has_push(account, reader.session))?;
+            Some(Reading::of(reader, account, &relevant))
+        };
+        let readings: Vec<_> = readers.filter_map(reading).collect();
         self.mark_read(room, &readings);
         if readings.iter().all(|reading| reading.newest.is_none()) {
             return;
@@ -64,9 +70,9 @@ impl Push {
         for delivery in deliveries {
             News::of(&delivery.stanza, None, delivery.time).into_iter().for_each(|news| round.push(news));
         }
-        for Reading { reader, read, newest, is_connected } in &readings {
+        for Reading { reader, skipped, newest, is_connected, .. } in &readings {
             let Some(newest) = *newest else { continue };
-            let (session, start) = (reader.session, first + read.unwrap_or(0));
+            let (session, start) = (reader.session, first + skipped);
             let occupant = round.occupants.entry(session.id).or_insert_with(|| Occupant {
                 session: session.clone(),
                 address: reader.address.clone(),
@@ -88,9 +94,12 @@ impl Push {
 
     /// Cancels the pending notifications of users who have read the room.
     fn mark_read(&self, room: &BareJid, readings: &[Reading<'_>]) {
-        for Reading { reader, .. } in readings.iter().filter(|reading| reading.read.is_some()) {
-            self.due.mark_read(&reader.session.jid.bare(), room, true);
-            if let Some(round) = self.rooms.occupants.lock().get_mut(room) {
+        for Reading { reader, read, .. } in readings {
+            let Some(read) = *read else { continue };
+            self.due.mark_read(&reader.session.jid.bare(), room, true, read);
+            if let Some(round) = self.rooms.occupants.lock().get_mut(room)
+                && round.first_unread(read) == Some(round.count)
+            {
                 round.occupants.remove(&reader.session.id);
             }
         }
@@ -104,6 +113,7 @@ impl Push {
         router: &Arc<Router>,
     ) -> Option<Arc<Delivery>> {
         let account = session.info.load_full().filter(|account| has_push(account, session))?;
+        self.retractions.record(&delivery.stanza, router.now());
         let news = News::of(&delivery.stanza, delivery.saved, delivery.time)
             .filter(|news| news.priority() > Priority::Silent && session.is_connected())?;
         let own = own_copy(delivery);
@@ -158,34 +168,36 @@ impl Push {
 }
 
 impl<'a> Reading<'a> {
-    /// `None` for a device without a registration.
-    fn of(reader: RoomReader<'a>, relevant: &[Relevant<'_>]) -> Option<Reading<'a>> {
-        let account = reader.session.info.load();
-        let account = account.as_deref().filter(|account| has_push(account, reader.session))?;
-        let (mut read, mut newest) = (None, None);
+    fn of(reader: RoomReader<'a>, account: &AccountInfo, relevant: &[Relevant<'_>]) -> Reading<'a> {
+        let is_connected = reader.session.is_connected();
+        let mut reading = Reading { reader, read: None, skipped: 0, newest: None, is_connected };
         for message in relevant.iter().rev() {
-            if message.from == reader.address {
-                read = Some(message.notable_so_far);
-                break;
-            }
-            if newest.is_none() && message.is_notable && !account.denies(None, Traffic::Message, message.from)
-            {
-                newest = Some(message.index);
+            let is_own = message.from == reading.reader.address
+                || message.occupant_id.as_deref() == Some(reading.reader.occupant_id);
+            match (is_own, message.read) {
+                (true, Read::All) => {
+                    return Reading { read: Some(Read::All), skipped: message.notable_so_far, ..reading };
+                }
+                (true, marker) => reading.read = reading.read.or(Some(marker)),
+                (false, Read::All) if !account.denies(None, Traffic::Message, message.from) => {
+                    reading.newest = reading.newest.or(Some(message.index));
+                }
+                (false, _) => {}
             }
         }
-        Some(Reading { is_connected: reader.session.is_connected(), reader, read, newest })
+        reading
     }
 }
 
 fn classify(deliveries: &[Arc<Delivery>]) -> Vec<Relevant<'_>> {
     let (mut relevant, mut notable_so_far) = (Vec::new(), 0);
     for (index, delivery) in deliveries.iter().enumerate() {
-        let Some(from) = &delivery.stanza.from else { continue };
-        let is_notable = Topic::of(&delivery.stanza).is_some();
-        notable_so_far += u64::from(is_notable);
-        if is_notable || is_read_marker(&delivery.stanza) {
-            relevant.push(Relevant { index, from, is_notable, notable_so_far });
-        }
+        let stanza = &delivery.stanza;
+        let Some((from, read)) = stanza.from.as_ref().zip(Read::of(stanza)) else { continue };
+        notable_so_far += u64::from(matches!(read, Read::All));
+        let occupant_id = stanza.payload.get("occupant-id", ns::OCCUPANT_ID);
+        let occupant_id = occupant_id.and_then(|id| id.attribute("id").map(str::to_owned));
+        relevant.push(Relevant { index, from, occupant_id, read, notable_so_far });
     }
     relevant
 }

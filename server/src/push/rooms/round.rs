@@ -8,8 +8,8 @@ use cluster::SessionId;
 use xmpp_core::{BareJid, Jid};
 
 use crate::accounts::AccountInfo;
-use crate::accounts::privacy::Traffic;
 use crate::push::news::{EXCERPTS, News, least_important};
+use crate::push::read::Read;
 use crate::router::hooks::RoomMembers;
 use crate::session::{Delivery, Session};
 
@@ -53,16 +53,25 @@ impl Round {
         }
     }
 
-    pub fn mark_read(&mut self, account: BareJid) {
-        self.mentioned.remove(&account);
-        self.read.insert(account, self.count);
+    pub fn mark_read(&mut self, account: BareJid, read: Read) {
+        if self.mentioned.get(&account).is_some_and(|mention| read.covers(mention)) {
+            self.mentioned.remove(&account);
+        }
+        if let Some(first_unread) = self.first_unread(read) {
+            let known = self.read.entry(account).or_default();
+            *known = first_unread.max(*known);
+        }
+    }
+
+    /// `None` if all messages of the round are unread.
+    pub fn first_unread(&self, read: Read) -> Option<u64> {
+        self.messages.iter().rfind(|(_, news)| read.covers(news)).map(|(number, _)| number + 1)
     }
 
     /// These messages as one, without those of blocked senders.
     pub fn news(&self, unread: &std::ops::Range<u64>, account: &AccountInfo) -> Option<News> {
         let kept = self.messages.iter().filter(|(number, _)| unread.contains(number)).map(|(_, news)| news);
-        let (blocked, allowed): (Vec<&News>, Vec<&News>) =
-            kept.partition(|news| account.denies(None, Traffic::Message, &news.from));
+        let (blocked, allowed): (Vec<&News>, Vec<&News>) = kept.partition(|news| news.is_denied_by(account));
         let (oldest, newest) = (*allowed.first()?, *allowed.last()?);
         Some(News {
             excerpts: allowed.iter().flat_map(|news| news.excerpts.iter().cloned()).collect(),
