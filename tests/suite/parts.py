@@ -40,8 +40,18 @@ LONG = {"MEERKAT_OUTAGE_SECONDS": "60"}
 # else takes one, for seconds. With more at a time all of it takes as long, and time limits are reached.
 LONGEST = {
     "server": 1, "interop": 0.5, "kafka": 0.5, "cluster": 0.5, "outages": 0.5, "stores": 1, "postgres": 1, "scenarios": 1,
-    "federation": 1.5, "failover": 1.5, "chaos": 1, **{f"upgrade-{commit}": 1 for commit in RELEASES},
+    "federation": 1.5, "failover": 1, "chaos": 1, **{f"upgrade-{commit}": 1 for commit in RELEASES},
     "meerkatctl": 1, "cold": 1, "count": 1, "redis": 1,
+    "docker": 0.5, "uploads": 0.5, "timely": 0.5, "monitoring": 0.5, "links": 0.5, "examined": 0.5,
+}
+# Rust tests that only the long form runs, by program. Each takes 20 seconds or more.
+SLOW_TESTS = {
+    "tests/kafka": ["kill::two_servers_on_postgres", "secure::every_mechanism_over_tls",
+                    "full::the_oldest_events_are_lost_and_chat_goes_on"],
+    "tests/cluster": ["failover::a_node_that_finds_only_the_old_primary_is_not_ready",
+                      "lost::when_all_come_back_without_a_disk_they_are_a_cluster_again",
+                      "operator::when_most_disks_are_lost_one_begins_anew_and_the_others_join_it"],
+    "tests/outages": ["away::a_database_that_hangs_and_goes_on", "conflicts::deadlocks_and_serialisation_failures"],
 }
 
 
@@ -136,14 +146,16 @@ def job(name, command, **more):
     return Job(name, command, LONGEST.get(name.rpartition("/")[2], 1), **more)
 
 
-def unit(_source, programs, _binaries, _is_long):
+def unit(_source, programs, _binaries, is_long):
     # Rust's test runner tells how long each test took only to those who may use what is not stable yet.
     environment = {"RUSTC_BOOTSTRAP": "1"}
-    return [
-        job(f"{program.package.name}/{program.name}", [program.path, "-Zunstable-options", "--report-time"],
-            environment=environment, folder=program.package)
-        for program in programs if program.is_test
-    ]
+    jobs = []
+    for program in (program for program in programs if program.is_test):
+        name = f"{program.package.name}/{program.name}"
+        skipped = [] if is_long else [f"--skip={test}" for test in SLOW_TESTS.get(name, [])]
+        command = [program.path, "-Zunstable-options", "--report-time", *skipped]
+        jobs.append(job(name, command, environment=environment, folder=program.package))
+    return jobs
 
 
 def interop(source, _programs, _binaries, _is_long):
