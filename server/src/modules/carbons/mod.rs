@@ -71,7 +71,7 @@ impl AnswerIq for Carbons {
 impl OnDelivered for Carbons {
     fn on_delivered(&self, delivered: &Delivered<'_>, router: &Arc<Router>) {
         let answers_copied = || self.answers_copied(delivered.stanza);
-        if !is_eligible(delivered.stanza, answers_copied) {
+        if has_no_other_sessions(delivered) || !is_eligible(delivered.stanza, answers_copied) {
             return;
         }
         let to_itself = self.received(delivered, router);
@@ -79,6 +79,19 @@ impl OnDelivered for Carbons {
             self.sent(delivered, sender, router);
         }
     }
+}
+
+/// The fast path for a message between two accounts with one session each.
+fn has_no_other_sessions(delivered: &Delivered<'_>) -> bool {
+    let recipient_has_none = match (delivered.recipient.sessions, delivered.given) {
+        ([only], [given]) => only.session == given.session,
+        (sessions, _) => sessions.is_empty(),
+    };
+    let sender_has_none = match (delivered.sender.sessions, delivered.sender.session) {
+        ([only], Some((sender, _))) => only.session == sender,
+        (sessions, _) => sessions.is_empty(),
+    };
+    recipient_has_none && sender_has_none
 }
 
 /// What a copy says of the message in it.
