@@ -4,7 +4,7 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::time::Duration;
 
 use hickory_resolver::TokioResolver;
-use hickory_resolver::config::{ConnectionConfig, NameServerConfig, ResolverConfig};
+use hickory_resolver::config::{ConnectionConfig, NameServerConfig, ResolveHosts, ResolverConfig};
 pub use hickory_resolver::net::NetError as DnsError;
 use hickory_resolver::net::runtime::TokioRuntimeProvider;
 use hickory_resolver::proto::op::{Message, Query};
@@ -40,7 +40,19 @@ pub struct Srv {
 impl Dns {
     /// Uses `general.name_servers`, or else the system's name servers.
     pub fn new(config: &Config) -> Result<Dns, DnsError> {
-        Ok(Dns { resolver: resolver(&config.general.name_servers)?, validator: dane_resolver(config) })
+        Dns::with_hosts_file(config, ResolveHosts::Auto)
+    }
+
+    /// Like [`Dns::new`], but ignores /etc/hosts, to see a name as other machines do.
+    pub fn without_hosts_file(config: &Config) -> Result<Dns, DnsError> {
+        Dns::with_hosts_file(config, ResolveHosts::Never)
+    }
+
+    fn with_hosts_file(config: &Config, hosts_file: ResolveHosts) -> Result<Dns, DnsError> {
+        Ok(Dns {
+            resolver: resolver(&config.general.name_servers, hosts_file)?,
+            validator: dane_resolver(config),
+        })
     }
 
     pub async fn srv(&self, service: &str, domain: &str) -> Result<Vec<Srv>, DnsError> {
@@ -145,7 +157,7 @@ fn as_srv(record: &RData) -> Option<Srv> {
     Some(Srv { priority: srv.priority, weight: srv.weight, host, port: srv.port })
 }
 
-fn resolver(name_servers: &[SocketAddr]) -> Result<TokioResolver, DnsError> {
+fn resolver(name_servers: &[SocketAddr], hosts_file: ResolveHosts) -> Result<TokioResolver, DnsError> {
     let mut builder = if name_servers.is_empty() {
         TokioResolver::builder_tokio()?
     } else {
@@ -162,6 +174,7 @@ fn resolver(name_servers: &[SocketAddr]) -> Result<TokioResolver, DnsError> {
             TokioRuntimeProvider::default(),
         )
     };
+    builder.options_mut().use_hosts_file = hosts_file;
     builder.options_mut().timeout = PATIENCE;
     builder.options_mut().attempts = 1;
     builder.options_mut().negative_max_ttl = Some(NEGATIVE_TTL);

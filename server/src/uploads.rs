@@ -12,6 +12,7 @@
 mod blob_stores;
 mod cleaning;
 mod direct_uploads;
+mod probe_token;
 mod profile;
 mod public_url;
 mod request;

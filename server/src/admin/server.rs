@@ -125,18 +125,7 @@ impl ServerCommand {
             },
             ServerCommand::Doctor {} => {
                 let (config, data) = (admin.config_option.as_deref(), admin.data_option.as_deref());
-                let (running, folder) = (admin.node.config(), &admin.node.data_dir);
-                done(
-                    doctor::of_server(
-                        &running,
-                        &admin.node.configured(),
-                        folder,
-                        &admin.listening,
-                        config,
-                        data,
-                    )
-                    .await,
-                )
+                done(doctor::of_server(&admin.node, &admin.listening, config, data).await)
             }
             ServerCommand::FinishUpgrade {} => {
                 let schema = admin.node.router.store.finish_schema(Finish::Now).await;

@@ -1,5 +1,7 @@
 //! DNS: do clients and servers find each served domain (RFC 6120 section 3.2, XEP-0368)?
 
+use std::net::IpAddr;
+
 use crate::config::{Config, Environment, S2sTls, TlsMode};
 use crate::dns::{Dns, DnsError};
 use crate::storage::{Finding, Level};
@@ -37,14 +39,26 @@ pub async fn examine(config: &Config) -> Vec<Finding> {
     findings
 }
 
+/// Whether a host needs no DNS: `localhost` or an IP address.
+pub fn is_local_name(host: &str) -> bool {
+    is_loopback_name(host) || literal_address(host).is_some()
+}
+
+/// RFC 6761 section 6.3.
+pub fn is_loopback_name(host: &str) -> bool {
+    host == "localhost"
+        || host.ends_with(".localhost")
+        || literal_address(host).is_some_and(|ip| ip.is_loopback())
+}
+
+fn literal_address(host: &str) -> Option<IpAddr> {
+    host.trim_matches(['[', ']']).parse().ok()
+}
+
 impl Names<'_> {
     async fn domain(&self, host: &str) -> Vec<Finding> {
         let check = format!("dns {host}");
-        // RFC 6761 section 6.3.
-        let own = host == "localhost"
-            || host.ends_with(".localhost")
-            || host.trim_matches(['[', ']']).parse::<std::net::IpAddr>().is_ok();
-        if own {
+        if is_local_name(host) {
             return vec![Finding::ok(check, "nobody asks DNS for it")];
         }
         let ascii = idna::domain_to_ascii(host).unwrap_or_else(|_| host.to_owned());
@@ -112,7 +126,7 @@ impl Names<'_> {
         let listeners = &self.config.listen.s2s;
         let ports =
             |tls| listeners.iter().filter(|port| port.tls == tls).map(|port| port.port).collect::<Vec<_>>();
-        let (mut findings, mut is_denied) = (Vec::new(), false);
+        let (mut findings, mut is_denied, mut unlisted_direct) = (Vec::new(), false, None);
         for (tls, whom) in [
             (S2sTls::Starttls, "other servers"),
             (S2sTls::Direct, "other servers with TLS from the first byte"),
@@ -130,15 +144,27 @@ impl Names<'_> {
                     findings.extend(self.targets(check, whom, &targets, &ports(tls)).await?)
                 }
                 Service::Denied => is_denied = true,
+                Service::Unsaid if tls == S2sTls::Direct => {
+                    unlisted_direct = ports(tls).into_iter().find(|port| *port != 0);
+                }
                 Service::Unsaid => {}
             }
         }
-        let Some(first) = listeners.first().filter(|_| findings.is_empty()) else { return Ok(findings) };
+        let direct = unlisted_direct.map(|port| {
+            Finding::warning(
+                check,
+                format!("no SRV record leads other servers to port {port}, which has direct TLS (XEP-0368)"),
+                format!("add to the zone: _xmpps-server._tcp.{host}. 3600 IN SRV 0 5 {port} THIS-MACHINE."),
+            )
+        });
+        let Some(first) = listeners.first().filter(|_| findings.is_empty()) else {
+            return Ok(findings.into_iter().chain(direct).collect());
+        };
         let usual = S2sTls::Starttls.usual_port();
         if !is_denied && !own.is_empty() && ports(S2sTls::Starttls).contains(&usual) {
             let seen =
                 format!("no SRV record for other servers: they go to {}, port {usual}", own.join(", "));
-            return Ok(vec![Finding::ok(check, seen)]);
+            return Ok([Finding::ok(check, seen)].into_iter().chain(direct).collect());
         }
         let record =
             format!("{}._tcp.{host}. 3600 IN SRV 0 5 {} THIS-MACHINE.", first.tls.service(), first.port);

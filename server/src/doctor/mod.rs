@@ -4,10 +4,12 @@
 //! A server that runs examines itself, with its own limits and its own ports; where none runs, the tool does it from the
 //! configuration that a server would read. Stores and services are examined by their plugins (`plugins::examine`).
 
+mod administrator;
 mod authentication;
 mod cluster;
 mod credentials;
 mod dns;
+mod features;
 mod listeners;
 mod machine;
 mod s2s;
@@ -23,7 +25,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::config::{self, Config};
 use crate::database::Place;
-use crate::node::Listening;
+use crate::node::{Listening, Node};
 use crate::plugins;
 use crate::storage::{Finding, Level};
 use crate::tls;
@@ -48,21 +50,20 @@ struct Subject<'a> {
     data_dir: &'a Path,
     /// The ports of the server that runs.
     listening: Option<&'a Listening>,
+    node: Option<&'a Node>,
 }
 
 /// Examined by the server itself.
 pub async fn of_server(
-    config: &Config,
-    configured: &Config,
-    data_dir: &Path,
+    node: &Node,
     listening: &Listening,
     config_option: Option<&Path>,
     data_option: Option<&Path>,
 ) -> Report {
+    let (config, configured, data_dir) = (&node.config(), &node.configured(), &node.data_dir);
     let mut findings = settings::of_server(configured, config_option, data_option);
-    findings.extend(
-        Box::pin(examine(&Subject { config, configured, data_dir, listening: Some(listening) })).await,
-    );
+    let subject = Subject { config, configured, data_dir, listening: Some(listening), node: Some(node) };
+    findings.extend(Box::pin(examine(&subject)).await);
     Report::new(findings)
 }
 
@@ -77,14 +78,20 @@ pub fn of_configuration(place: &Place) -> Result<Report, String> {
         let data_dir: PathBuf = place.data_dir(&config);
         let mut config = config;
         config.settle(data_dir.clone());
-        let subject = Subject { config: &config, configured: &config, data_dir: &data_dir, listening: None };
+        let subject = Subject {
+            config: &config,
+            configured: &config,
+            data_dir: &data_dir,
+            listening: None,
+            node: None,
+        };
         findings.extend(runtime.block_on(examine(&subject)));
     }
     Ok(Report::new(findings))
 }
 
 async fn examine(subject: &Subject<'_>) -> Vec<Finding> {
-    let Subject { config, configured, data_dir, listening } = subject;
+    let Subject { config, configured, data_dir, listening, node } = subject;
     let services = plugins::examine::all(config, data_dir).into_iter().map(|service| async {
         let limited = tokio::time::timeout(SERVICE_LIMIT, service).await;
         limited.unwrap_or_else(|_| {
@@ -93,19 +100,23 @@ async fn examine(subject: &Subject<'_>) -> Vec<Finding> {
             vec![Finding::failed("service", seen, "look whether it hangs")]
         })
     });
-    let (names, ports, services, cluster, collector, backends) = tokio::join!(
+    let (names, ports, services, cluster, collector, backends, features, admins) = tokio::join!(
         dns::examine(config),
         listeners::examine(config, *listening),
         join_all(services),
         cluster::examine(config, data_dir),
         tracing::examine(&config.tracing),
-        Box::pin(authentication::examine(config))
+        Box::pin(authentication::examine(config)),
+        Box::pin(features::examine(subject)),
+        Box::pin(administrator::examine(config, *node))
     );
     let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     let mut findings = credentials::examine(config);
     findings.extend(names);
     findings.extend(tls::examine(&config.tls, &configured.general.hosts, data_dir, now));
     findings.extend(ports);
+    findings.extend(features);
+    findings.extend(admins);
     findings.extend(services.into_iter().flatten());
     findings.extend(backends);
     findings.extend(cluster);

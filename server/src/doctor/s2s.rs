@@ -3,7 +3,8 @@
 use std::io;
 use std::net::SocketAddr;
 
-use super::{listeners, talk};
+use super::listeners;
+use super::talk::{self, Peer};
 use crate::config::{Config, S2sTls};
 use crate::dns::dane_resolver;
 use crate::node::Listening;
@@ -67,16 +68,7 @@ async fn certificate(
     host: &str,
     trust: &Trust,
 ) -> io::Result<Result<String, Distrust>> {
-    let header = format!(
-        "<stream:stream xmlns='jabber:server' xmlns:stream='http://etherx.jabber.org/streams' to='{host}' version='1.0'>"
-    );
-    let mut stream = talk::connect(address).await?;
-    if tls == S2sTls::Starttls {
-        talk::ask(&mut stream, &header, "</stream:features>").await?;
-        talk::ask(&mut stream, "<starttls xmlns='urn:ietf:params:xml:ns:xmpp-tls'/>", "<proceed").await?;
-    }
-    let mut stream = talk::tls(stream, host).await?;
-    talk::ask(&mut stream, &header, "</stream:features>").await?;
-    let shown = trust.examine(stream.get_ref().1.peer_certificates());
+    let chain = talk::xmpp_chain(address, Peer::Server, tls == S2sTls::Direct, host).await?;
+    let shown = trust.examine(Some(&chain));
     Ok(shown.and_then(|shown| shown.check(host).map(|()| shown.description)))
 }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use rustls::ClientConfig;
-use rustls::pki_types::ServerName;
+use rustls::pki_types::{CertificateDer, ServerName};
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
@@ -16,11 +16,90 @@ use tokio_rustls::client::TlsStream;
 const PATIENCE: Duration = Duration::from_secs(5);
 const ANSWER_MAX_BYTES: usize = 64 << 10;
 
+/// The certificates of a handshake, the server's own first.
+pub type Chain = Vec<CertificateDer<'static>>;
+
+/// The role in which an XMPP stream is opened.
+#[derive(Clone, Copy)]
+pub enum Peer {
+    Client,
+    Server,
+}
+
+/// The head of an HTTP response.
+pub struct Response {
+    pub status: u16,
+    head: String,
+    /// `None` without TLS.
+    pub chain: Option<Chain>,
+}
+
+impl Response {
+    pub fn header(&self, name: &str) -> Option<&str> {
+        let mut headers = self.head.lines().filter_map(|line| line.split_once(':'));
+        headers.find(|(key, _)| key.eq_ignore_ascii_case(name)).map(|(_, value)| value.trim())
+    }
+}
+
+/// Opens a stream to `host` as far as its features under TLS (RFC 6120 sections 4 and 5).
+pub async fn xmpp_chain(
+    address: SocketAddr,
+    peer: Peer,
+    is_direct_tls: bool,
+    host: &str,
+) -> io::Result<Chain> {
+    const FEATURES: &str = "</stream:features>";
+    let namespace = match peer {
+        Peer::Client => "jabber:client",
+        Peer::Server => "jabber:server",
+    };
+    let header = format!(
+        "<stream:stream xmlns='{namespace}' xmlns:stream='http://etherx.jabber.org/streams' to='{host}' version='1.0'>"
+    );
+    let mut stream = connect(address).await?;
+    if !is_direct_tls {
+        ask(&mut stream, &header, FEATURES).await?;
+        ask(&mut stream, "<starttls xmlns='urn:ietf:params:xml:ns:xmpp-tls'/>", "<proceed").await?;
+    }
+    let mut stream = tls(stream, host).await?;
+    ask(&mut stream, &header, FEATURES).await?;
+    Ok(chain(&stream))
+}
+
+/// Sends a GET request to a given address, under TLS if there is a `tls_name`. Follows no redirect.
+pub async fn http_get(
+    address: SocketAddr,
+    tls_name: Option<&str>,
+    authority: &str,
+    path: &str,
+) -> io::Result<Response> {
+    const END_OF_HEAD: &str = "\r\n\r\n";
+    let request = format!(
+        "GET {path} HTTP/1.1\r\nHost: {authority}\r\nUser-Agent: meerkat\r\nConnection: close\r\n\r\n"
+    );
+    let mut stream = connect(address).await?;
+    let (text, chain) = match tls_name {
+        Some(name) => {
+            let mut stream = tls(stream, name).await?;
+            (ask(&mut stream, &request, END_OF_HEAD).await?, Some(chain(&stream)))
+        }
+        None => (ask(&mut stream, &request, END_OF_HEAD).await?, None),
+    };
+    let head = text.split(END_OF_HEAD).next().unwrap_or_default().to_owned();
+    let status = head.strip_prefix("HTTP/").and_then(|rest| rest.split_whitespace().nth(1)?.parse().ok());
+    let status = status.ok_or_else(|| io::Error::other("the response is not HTTP"))?;
+    Ok(Response { status, head, chain })
+}
+
+pub fn chain(stream: &TlsStream<TcpStream>) -> Chain {
+    stream.get_ref().1.peer_certificates().unwrap_or_default().to_vec()
+}
+
 pub async fn connect(address: SocketAddr) -> io::Result<TcpStream> {
     within(TcpStream::connect(address)).await
 }
 
-/// Whether the certificate is a good one is examined elsewhere, from its file.
+/// Accepts any certificate: the caller judges it.
 pub async fn tls(stream: TcpStream, host: &str) -> io::Result<TlsStream<TcpStream>> {
     let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
     let config = ClientConfig::builder_with_provider(provider.clone())
@@ -29,8 +108,7 @@ pub async fn tls(stream: TcpStream, host: &str) -> io::Result<TlsStream<TcpStrea
         .dangerous()
         .with_custom_certificate_verifier(Arc::new(crate::tls::AnyCertificate(provider)))
         .with_no_client_auth();
-    let ascii = idna::domain_to_ascii(host).unwrap_or_else(|_| host.to_owned());
-    let name = ServerName::try_from(ascii).map_err(io::Error::other)?;
+    let name = ServerName::try_from(crate::tls::ascii(host).into_owned()).map_err(io::Error::other)?;
     within(TlsConnector::from(Arc::new(config)).connect(name, stream)).await
 }
 
@@ -43,7 +121,7 @@ pub async fn ask(
     within(stream.write_all(words.as_bytes())).await?;
     let mut answer = Vec::new();
     loop {
-        let mut buffer = [0; 4096];
+        let mut buffer = vec![0; 4096];
         let read = within(stream.read(&mut buffer)).await?;
         answer.extend_from_slice(buffer.get(..read).unwrap_or_default());
         let text = String::from_utf8_lossy(&answer);

@@ -13,6 +13,7 @@ mod connection;
 mod download;
 mod host_meta;
 mod pages;
+pub mod probe;
 mod range;
 mod upload;
 mod websocket;
@@ -40,6 +41,7 @@ use crate::streams::listener::Arrival;
 use crate::streams::socket::Socket;
 use crate::telemetry::metrics::Metrics;
 use crate::uploads::Uploads;
+pub use answer::NO_SCRIPTS;
 use caller::Caller;
 use connection::Bounded;
 pub use pages::web_client_folder;
@@ -76,7 +78,7 @@ impl Http {
         metrics: Arc<Metrics>,
     ) -> Arc<Http> {
         let config = &live.load_full();
-        let mut router = host_meta::router().merge(pages::router(config));
+        let mut router = host_meta::router().merge(pages::router(config)).merge(probe::router());
         let on = &config.modules;
         for (enabled, path, handler) in [
             (on.websocket.enabled, websocket::PATH, get(websocket::upgrade)),

@@ -7,13 +7,13 @@ use std::path::{Path, PathBuf};
 use meerkat_tests::names::NameServer;
 use meerkat_tests::ports::free_port;
 use meerkat_tests::postgres::PostgresServer;
-use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, IsCa, KeyPair};
+use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, DnType, IsCa, KeyPair};
 use serde_json::Value;
 
 use crate::server::{Said, Server, binaries, run};
 
 /// The tool in the environment of a server that would be started in this folder.
-fn doctor(server: &Server, variables: &[(&str, &str)], arguments: &[&str]) -> Said {
+pub fn doctor(server: &Server, variables: &[(&str, &str)], arguments: &[&str]) -> Said {
     let mut command = std::process::Command::new(&binaries().tool);
     command.arg("doctor").args(arguments).arg("--data").arg(server.data());
     for name in ["MEERKAT_CTL", "MEERKAT_CONFIG", "MEERKAT_DATA"] {
@@ -24,7 +24,7 @@ fn doctor(server: &Server, variables: &[(&str, &str)], arguments: &[&str]) -> Sa
 }
 
 /// What was said of a check, each as `level seen`.
-fn of<'a>(report: &'a Value, check: &str) -> Vec<String> {
+pub fn of<'a>(report: &'a Value, check: &str) -> Vec<String> {
     let findings = report["data"]["server"]["doctor"]["findings"].as_array().expect("a list");
     let text = |value: &'a Value| value.as_str().unwrap_or_default();
     let of_check = findings.iter().filter(|finding| text(&finding["check"]) == check);
@@ -32,22 +32,24 @@ fn of<'a>(report: &'a Value, check: &str) -> Vec<String> {
 }
 
 #[track_caller]
-fn expect(report: &Value, check: &str, expected: &str) {
+pub fn expect(report: &Value, check: &str, expected: &str) {
     let found = of(report, check);
     assert!(found.iter().any(|said| said.contains(expected)), "{check}: {expected}\nis not in\n{report:#}");
 }
 
-fn json(said: &Said) -> Value {
+pub fn json(said: &Said) -> Value {
     serde_json::from_str(&said.out).unwrap_or_else(|_| panic!("{:?} {}", said.out, said.error))
 }
 
 /// A certificate of an authority of its own; the authority's lies beside it.
-fn certificate(folder: &Path, name: &str, host: &str, years: (i32, i32)) -> (PathBuf, PathBuf) {
+pub fn certificate(folder: &Path, name: &str, hosts: &[&str], years: (i32, i32)) -> (PathBuf, PathBuf) {
     let mut authority = CertificateParams::default();
     authority.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
     let key = KeyPair::generate().expect("a key");
     let authority = CertifiedIssuer::self_signed(authority, key).expect("signs");
-    let mut params = CertificateParams::new(vec![host.to_owned()]).expect("a name");
+    let mut params =
+        CertificateParams::new(hosts.iter().map(ToString::to_string).collect::<Vec<_>>()).expect("names");
+    params.distinguished_name.push(DnType::CommonName, name);
     params.not_before = rcgen::date_time_ymd(years.0, 1, 1);
     params.not_after = rcgen::date_time_ymd(years.1, 1, 1);
     let key = KeyPair::generate().expect("a key");
@@ -71,14 +73,22 @@ fn all_is_well() {
         format!("_xmpps-client._tcp.example.test. 60 IN SRV 0 5 {direct} xmpp.example.test."),
         "xmpp.example.test. 60 IN A 127.0.0.1".to_owned(),
         "xmpp.example.test. 60 IN AAAA ::1".to_owned(),
+        "example.test. 60 IN A 127.0.0.1".to_owned(),
+        format!("_xmpp-server._tcp.conference.example.test. 60 IN SRV 0 5 {s2s} xmpp.example.test."),
+        format!("_xmpp-server._tcp.pubsub.example.test. 60 IN SRV 0 5 {s2s} xmpp.example.test."),
     ]);
     let postgres = PostgresServer::start("");
     let url = postgres.url("postgres");
-    let (certificate, key) = certificate(server.folder(), "good", "example.test", (2020, 4000));
+    let hosts = ["example.test", "conference.example.test", "pubsub.example.test"];
+    let (certificate, key) = certificate(server.folder(), "good", &hosts, (2020, 4000));
+    server.file("converse.min.js", "");
     let authority = server.folder().join("good.authority");
     let text = |value: &dyn std::fmt::Display| value.to_string();
     let variables = [
         ("MEERKAT__GENERAL__HOSTS", "example.test".to_owned()),
+        ("MEERKAT__GENERAL__ADMINS", "admin@example.test".to_owned()),
+        ("MEERKAT__MODULES__WEB_CLIENT__PATH", text(&server.folder().display())),
+        ("MEERKAT__LISTEN__C2S__0__IP", "::".to_owned()),
         ("MEERKAT__GENERAL__DATA_DIR", text(&server.data().display())),
         ("MEERKAT__GENERAL__NAME_SERVERS", text(&names.address())),
         ("MEERKAT__LISTEN__C2S__0__PORT", text(&starttls)),
@@ -124,7 +134,7 @@ fn all_is_well() {
     assert_eq!(report["data"]["server"]["doctor"]["failed"], 0);
     expect(&report, "configuration", "ok no file, so the defaults: no fault, and the server runs with it");
     expect(&report, "credentials", "ok no password that everybody knows");
-    expect(&report, &format!("c2s 127.0.0.1:{starttls}"), "ok stream, STARTTLS, TLS 1.3, stream, in");
+    expect(&report, &format!("c2s [::]:{starttls}"), "ok stream, STARTTLS, TLS 1.3, stream, in");
     expect(&report, &format!("c2s [::]:{direct}"), "ok TLS 1.3, stream, in");
     expect(
         &report,
@@ -135,6 +145,10 @@ fn all_is_well() {
         ),
     );
     expect(&report, "postgres", "a row was written, read and deleted");
+    for feature in ["chat", "rooms", "pubsub", "federation", "uploads", "invitations", "web client"] {
+        expect(&report, &format!("{feature} example.test"), "reaches this server");
+    }
+    expect(&report, "administrator", "ok admin@example.test is configured; the account is not created yet");
     expect(&report, "clock", "ok the clock of the database");
     let findings = report["data"]["server"]["doctor"]["findings"].as_array().expect("a list");
     let kinds = |word: &str| {
@@ -178,8 +192,8 @@ fn much_is_wrong() {
     let taken = TcpListener::bind("127.0.0.1:0").expect("a port");
     let port = taken.local_addr().expect("bound").port();
     let folder = server.folder();
-    let (expired, expired_key) = certificate(folder, "expired", "denied.test", (2000, 2001));
-    let (other, _) = certificate(folder, "other", "lost.test", (2000, 4000));
+    let (expired, expired_key) = certificate(folder, "expired", &["denied.test"], (2000, 2001));
+    let (other, _) = certificate(folder, "other", &["lost.test"], (2000, 4000));
     let postgres = PostgresServer::start("");
     let file = server.file(
         "meerkat.toml",

@@ -9,6 +9,7 @@ mod client;
 mod cold;
 mod database;
 mod doctor;
+mod doctor_features;
 mod first_run;
 mod import;
 mod lifecycle;

@@ -1,0 +1,49 @@
+//! Checks `general.admins`.
+
+use super::dns::is_local_name;
+use crate::config::{Config, Environment};
+use crate::node::Node;
+use crate::storage::Finding;
+
+const CHECK: &str = "administrator";
+const MAX_ADMINS: usize = 32;
+
+pub async fn examine(config: &Config, node: Option<&Node>) -> Vec<Finding> {
+    let general = &config.general;
+    if general.admins.is_empty() {
+        let public = general.hosts.iter().find(|host| !is_local_name(host.as_str()));
+        return vec![match public.filter(|_| general.environment == Environment::Production) {
+            Some(domain) => Finding::warning(
+                CHECK,
+                "none is configured, so no client can administer the server or receives spam reports",
+                format!("set general.admins = [\"admin@{domain}\"], and create that account"),
+            ),
+            None => Finding::ok(CHECK, "none is configured; a server for tests needs none"),
+        }];
+    }
+    let mut findings = Vec::new();
+    for admin in general.admins.iter().take(MAX_ADMINS) {
+        let Some(node) = node else {
+            findings.push(Finding::ok(CHECK, format!("{admin} is configured")));
+            continue;
+        };
+        if !node.router.is_served(admin.domain()) {
+            let seen = format!("{admin} is not on a served domain, so it cannot run commands");
+            findings.push(Finding::warning(CHECK, seen, "name a local account in general.admins"));
+            continue;
+        }
+        let is_open = config.modules.register.enabled && config.modules.register.open;
+        findings.push(match node.directory.find(admin).await {
+            Ok(Some(_)) => Finding::ok(CHECK, format!("{admin} has an account")),
+            Ok(None) if is_open => Finding::warning(
+                CHECK,
+                format!("{admin} has no account, and registration is open to anyone"),
+                "create the account with `meerkatctl account registerUser`",
+            ),
+            Ok(None) => Finding::ok(CHECK, format!("{admin} is configured; the account is not created yet")),
+            // The check of the store reports the error.
+            Err(_) => Finding::ok(CHECK, format!("{admin} is configured")),
+        });
+    }
+    findings
+}
