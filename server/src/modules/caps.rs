@@ -20,8 +20,11 @@ use crate::session::Session;
 use crate::storage::Write;
 use crate::telemetry::bound::Bound;
 
-/// The software, for those who want to read about it (section 4).
-const NODE: &str = "https://github.com/meerkat-im/meerkat";
+/// Identifies the software (section 4): the project's address if the build has one.
+const NODE: &str = match option_env!("MEERKAT_PROJECT_URL") {
+    Some(url) if !url.is_empty() => url,
+    _ => "urn:uuid:72f0bd8d-f0d9-4e9b-b164-8b42360ec899",
+};
 const COLLECTION: &str = "caps";
 /// The longest attributes of `<c/>` that are looked at: SHA-512 in base64 has 88 bytes.
 const VER_MAX_BYTES: usize = 128;
@@ -121,9 +124,9 @@ impl Module for Caps {
             let c = Element::new("c", ns::CAPS).attr("hash", "sha-1").attr("node", NODE);
             c.attr("ver", this.own_ver(host))
         });
-        // Section 6.2.
+        // Section 6.2. Only the hash counts: a resumed session may know the node of another release or build.
         host.server_node(move |host, node| {
-            let ver = node.strip_prefix(NODE)?.strip_prefix('#')?;
+            let (_, ver) = node.rsplit_once('#')?;
             (*ver == *self.own_ver(host)).then(|| host.server_info())
         });
     }
