@@ -16,7 +16,8 @@ const ANSWER: Duration = Duration::from_secs(4);
 /// What every pod is given that has a service account.
 const ACCOUNT: &str = "/var/run/secrets/kubernetes.io/serviceaccount";
 
-/// Whether the StatefulSet has a pod of this name once this one has ended.
+/// Whether the StatefulSet has a pod of this name once this one has ended. Zero replicas is a stop, after which all pods
+/// are expected back: if they all left at once, an arbitrary one would remain as the only member.
 pub fn is_wanted() -> Result<bool, String> {
     let host = std::fs::read_to_string("/proc/sys/kernel/hostname").map_err(|error| error.to_string())?;
     let host = host.trim();
@@ -49,7 +50,8 @@ struct Ordinals {
 
 impl Spec {
     fn wants(&self, ordinal: u32) -> bool {
-        (self.ordinals.start..self.ordinals.start.saturating_add(self.replicas)).contains(&ordinal)
+        let start = self.ordinals.start;
+        self.replicas == 0 || (start..start.saturating_add(self.replicas)).contains(&ordinal)
     }
 }
 
@@ -89,6 +91,7 @@ mod tests {
             [0, 4, 5, 6, 7].map(|ordinal| from_five.wants(ordinal)),
             [false, false, true, true, false]
         );
-        assert!(!set(r#"{"replicas":0}"#).wants(0));
+        let stopped = set(r#"{"replicas":0}"#);
+        assert_eq!([0, 2].map(|ordinal| stopped.wants(ordinal)), [true, true], "no node leaves");
     }
 }
