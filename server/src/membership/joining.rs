@@ -178,6 +178,7 @@ async fn record_joined(inner: &ClusterNode, identity: &str, with: &str) -> Resul
 /// Probes all known nodes, and asks each one that is a member to be taken in. Others that answer wait themselves.
 async fn try_known_nodes(inner: &ClusterNode, identity: &str) -> Result<JoinAttempt, StoreError> {
     let (mut refused, mut is_heard) = (None, false);
+    let is_forming = has_joining_nodes(inner).await?;
     let members = members(inner).await?;
     for other in others(inner, &members).await {
         match inner.links.probe(&other.address, PROBE).await {
@@ -197,7 +198,7 @@ async fn try_known_nodes(inner: &ClusterNode, identity: &str) -> Result<JoinAtte
             }
             // It is in no cluster yet itself.
             Ok(_) => is_heard = true,
-            Err(ConnectError::Refused(reason)) if is_final(reason) => {
+            Err(ConnectError::Refused(reason)) if is_final(reason, is_forming) => {
                 tracing::error!(
                     node = told(&other), address = other.address, %reason, check = reason.check(),
                     "the cluster refuses this node"
@@ -221,6 +222,12 @@ async fn members(inner: &ClusterNode) -> Result<Vec<NodeRow>, StoreError> {
     let mut rows = inner.store.nodes().await?;
     rows.retain(|row| row.id != inner.id.0 && row.state == NodeState::Member);
     Ok(rows)
+}
+
+/// Whether another node of this database is in no cluster yet. Ask before probing: the node may join at any moment.
+async fn has_joining_nodes(inner: &ClusterNode) -> Result<bool, StoreError> {
+    let rows = inner.store.nodes().await?;
+    Ok(rows.iter().any(|row| row.id != inner.id.0 && row.state == NodeState::Joining))
 }
 
 fn peer(row: &NodeRow) -> NodeAddress {
@@ -254,11 +261,12 @@ async fn rejoin(inner: &ClusterNode) {
 /// Looks whether somebody says why it does not come back.
 async fn check_still_member(inner: &ClusterNode) -> Result<(), StoreError> {
     let (mut refused, mut is_heard) = (None, false);
+    let is_forming = has_joining_nodes(inner).await?;
     for other in others(inner, &members(inner).await?).await {
         match inner.links.probe(&other.address, PROBE).await {
             Ok(met) => is_heard |= met.incarnation != inner.incarnation,
             Err(ConnectError::Refused(Reason::Removed)) => inner.mark_removed("was removed from the cluster"),
-            Err(ConnectError::Refused(reason)) if is_final(reason) => {
+            Err(ConnectError::Refused(reason)) if is_final(reason, is_forming) => {
                 refused.get_or_insert((told(&other), reason));
             }
             Err(_) => {}
@@ -344,11 +352,13 @@ pub(super) fn told(other: &Other) -> String {
     other.name.as_ref().map_or_else(|| other.address.clone(), ToString::to_string)
 }
 
-/// Whether it will not change by itself.
-fn is_final(reason: Reason) -> bool {
+/// Whether it will not change by itself. `is_forming`: another node of this database is in no cluster yet.
+fn is_final(reason: Reason, is_forming: bool) -> bool {
     match reason {
+        // Such a node presents the identity that it last read, which is outdated when the cluster has just been re-created.
+        // A refusal does not name its sender, and a seed's address need not be the one in the database.
+        Reason::OtherCluster => !is_forming,
         Reason::OtherCookie
-        | Reason::OtherCluster
         | Reason::TakenId
         | Reason::NoCommonVersion
         | Reason::Removed
