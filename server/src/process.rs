@@ -3,8 +3,10 @@
 //! It is in the library and not in `bin/meerkat.rs`: the code of a future is compiled where it is first polled, and that
 //! would be the whole server, once more and in one piece.
 
-use std::io::Write;
-use std::path::PathBuf;
+mod check;
+
+use std::io::{ErrorKind, Write};
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -18,6 +20,7 @@ use crate::config::{self, Config};
 use crate::membership::OpenError;
 use crate::node::{Node, StartError};
 use crate::telemetry::logging::{self, Logging};
+use crate::{open_files, permissions};
 
 /// An XMPP server that loses nothing. Without arguments it serves `localhost`.
 #[derive(Parser)]
@@ -29,7 +32,8 @@ struct Arguments {
     /// The folder of the database, the certificate and the control socket.
     #[arg(long, value_name = "DIR")]
     data: Option<PathBuf>,
-    /// Check the configuration, print what it comes to, and exit: 0 when it is good, 1 when not.
+    /// Check the configuration and exit: 0 if it is valid, 1 if not. Prints the changed settings on a terminal, and all
+    /// settings as TOML elsewhere.
     #[arg(long)]
     check: bool,
 }
@@ -44,22 +48,38 @@ pub fn main() -> ExitCode {
     let arguments = Arguments::parse();
     // The one TLS provider; whoever asks for the default gets this one.
     let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
-    let config = match load(&arguments) {
+    let environment = config::environment();
+    let file = config::config_file(arguments.config.as_deref(), &environment);
+    let mut config = match config::load(file.as_deref(), &environment) {
         Ok(config) => config,
         Err(problems) => {
             eprintln!("{problems}");
             return ExitCode::FAILURE;
         }
     };
+    let data_dir = config::data_dir(arguments.data.as_deref(), &environment, &config);
+    config.storage.choose_main(&data_dir);
     if arguments.check {
-        print!("{}", config::resolved_toml(&config));
-        return ExitCode::SUCCESS;
+        return match check::report(&config, file.as_deref(), &data_dir) {
+            Err(error) if error.kind() != ErrorKind::BrokenPipe => {
+                eprintln!("meerkat: failed to print the configuration: {error}");
+                ExitCode::FAILURE
+            }
+            _ => ExitCode::SUCCESS,
+        };
     }
     // Containers are asked for it by this variable, as those of MongooseIM are. Secrets are masked.
     if std::env::var_os("PRINT_CONFIG_FILES_ON_START").is_some_and(|value| value == "true") {
         print!("{}", config::resolved_toml(&config));
     }
     let logging = Arc::new(logging::init(&config.general));
+    log_store(&config, &data_dir);
+    open_files::raise();
+    open_files::warn_if_too_low(&config);
+    let denied = permissions::audit(&config, &data_dir);
+    if let Some(denied) = &denied {
+        tracing::warn!("{denied}: {}", denied.advice());
+    }
     let runtime = match tokio::runtime::Builder::new_multi_thread().enable_all().build() {
         Ok(runtime) => runtime,
         Err(error) => {
@@ -67,7 +87,7 @@ pub fn main() -> ExitCode {
             return ExitCode::FAILURE;
         }
     };
-    let ended = runtime.block_on(serve(&arguments, config, logging));
+    let ended = runtime.block_on(serve(&arguments, config, &data_dir, logging));
     finish(runtime);
     match ended {
         Ok(Ended::Stopped) => ExitCode::SUCCESS,
@@ -81,7 +101,7 @@ pub fn main() -> ExitCode {
             ExitCode::FAILURE
         }
         Err(error) => {
-            eprintln!("meerkat: {error}");
+            eprintln!("meerkat: {}", permissions::explain(&error, denied));
             match error.downcast_ref::<StartError>() {
                 Some(StartError::Cluster(OpenError::Refused(_))) => REFUSED.into(),
                 _ => ExitCode::FAILURE,
@@ -136,19 +156,20 @@ fn program(found: PathBuf) -> PathBuf {
     }
 }
 
-fn load(arguments: &Arguments) -> Result<Config, config::Problems> {
-    let environment = config::environment();
-    let file = config::config_file(arguments.config.as_deref(), &environment);
-    config::load(file.as_deref(), &environment)
+/// Before the store is opened, which may wait for a database.
+fn log_store(config: &Config, data_dir: &Path) {
+    tracing::info!("the main store is {}", config.storage.describe_main(data_dir));
+    if let Some(ignored) = config.storage.ignored_postgres_url(data_dir) {
+        tracing::warn!("{ignored}");
+    }
 }
 
 async fn serve(
     arguments: &Arguments,
     config: Config,
+    data_dir: &Path,
     logging: Arc<Logging>,
 ) -> Result<Ended, Box<dyn std::error::Error>> {
-    let environment = config::environment();
-    let data_dir = config::data_dir(arguments.data.as_deref(), &environment, &config);
     // Before anything that takes time: a signal that comes while it starts is not lost.
     let mut terminate = signal(SignalKind::terminate())?;
     let mut interrupt = signal(SignalKind::interrupt())?;
@@ -156,7 +177,7 @@ async fn serve(
 
     // It may wait for its database; being stopped meanwhile is no failure.
     let node = tokio::select! {
-        node = Node::open(config, &data_dir) => node?,
+        node = Node::open(config, data_dir) => node?,
         _ = terminate.recv() => return Ok(Ended::Stopped),
         _ = interrupt.recv() => return Ok(Ended::Stopped),
     };

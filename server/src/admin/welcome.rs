@@ -2,6 +2,7 @@
 
 use std::ffi::OsString;
 use std::fmt::Write;
+use std::io::IsTerminal;
 use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
 
@@ -13,21 +14,29 @@ use crate::node::{Listening, Node};
 pub fn welcome(node: &Node, listening: &Listening, socket: &Path) -> String {
     let config = node.config();
     let hosts: Vec<&str> = config.general.hosts.iter().map(|host| host.as_str()).collect();
+    let domain = hosts.iter().copied().find(|host| *host != "localhost").unwrap_or("localhost");
     let mut text = format!("Meerkat {} serves {}\n", env!("CARGO_PKG_VERSION"), hosts.join(", "));
     for (address, mode) in &listening.c2s {
         let _ = writeln!(text, "  clients   {} ({})", place(address), how(*mode));
     }
     // No other server can find `localhost`.
-    if !listening.s2s.is_empty() && hosts != ["localhost"] {
+    let is_local = hosts == ["localhost"];
+    if !listening.s2s.is_empty() && !is_local {
         let places: Vec<String> = listening.s2s.iter().map(|(address, _)| place(address)).collect();
         let _ = writeln!(text, "  servers   {}", places.join(", "));
     }
     if !listening.http.is_empty() {
-        let urls: Vec<String> = listening.http.iter().map(|(address, tls)| url(address, *tls)).collect();
-        let _ = writeln!(text, "  HTTP      {}", urls.join(", "));
-        if let Some(url) =
-            urls.iter().max().filter(|_| crate::http::web_client_folder(&node.config()).is_some())
-        {
+        // The certificate of a real domain is not valid for `localhost`.
+        let public = node.uploads.http_url(domain).filter(|_| !is_local || config.general.http_url.is_some());
+        let (urls, places): (Vec<String>, String) = match public {
+            Some(base) => {
+                let places: Vec<String> = listening.http.iter().map(|(address, _)| place(address)).collect();
+                (vec![format!("{base}/")], format!(" ({})", places.join(", ")))
+            }
+            None => (listening.http.iter().map(|(address, tls)| url(address, *tls)).collect(), String::new()),
+        };
+        let _ = writeln!(text, "  HTTP      {}{places}", urls.join(", "));
+        if let Some(url) = urls.iter().max().filter(|_| crate::http::web_client_folder(&config).is_some()) {
             let _ = writeln!(text, "  browsers  {url}");
         }
     }
@@ -38,17 +47,24 @@ pub fn welcome(node: &Node, listening: &Listening, socket: &Path) -> String {
         let _ = writeln!(text, "  TLS       {}, signed by the server itself", absolute(&own.file).display());
     }
     let _ = writeln!(text, "  data      {}", absolute(&node.data_dir).display());
+    let _ = writeln!(text, "  store     {}", config.storage.describe_main(&node.data_dir));
+    if let Some(ignored) = config.storage.ignored_postgres_url(&node.data_dir) {
+        let _ = writeln!(text, "  WARNING   {ignored}");
+    }
     if cfg!(debug_assertions) {
         // Whoever measures it, or runs it for others, wants to know.
         let _ =
             writeln!(text, "  build     for trying it: `cargo build --profile dist` makes a much faster one");
     }
     let tool = Tool::find(std::env::current_exe().ok(), &config::environment(), std::env::current_dir().ok());
-    let domain = hosts.first().copied().unwrap_or("localhost");
     let command = tool.command(socket, &config::environment());
     let _ = writeln!(text, "Make an account; this asks for a password:");
     let _ = writeln!(text, "  {command} account registerUser --domain {domain} --username juliet");
-    let _ = writeln!(text, "Then log in as juliet@{domain} with any XMPP client. Ctrl-C stops the server.");
+    let stop = if std::io::stdout().is_terminal() { " Ctrl-C stops the server." } else { "" };
+    let _ = writeln!(text, "Then log in as juliet@{domain} with any XMPP client.{stop}");
+    if is_local {
+        let _ = writeln!(text, "To serve a real domain, run `meerkatctl setup DOMAIN` (docs/install.md).");
+    }
     text
 }
 

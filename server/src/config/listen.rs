@@ -144,7 +144,19 @@ settings! {
     pub struct MetricsListener {
         /// The address to listen on.
         restart ip: IpAddr = ALL_ADDRESSES;
-        /// The port; 0 takes any that is free.
+        /// The port; 0 takes any that is free. If this key is not set and the default port is in use (Prometheus' node
+        /// exporter has the same one), the server starts without this listener.
         restart port: u16 = 9100;
+    }
+    noted {
+        /// Whether the file or the environment sets `port`.
+        port_is_written
+    }
+}
+
+impl MetricsListener {
+    /// Whether the server starts without this listener if it cannot bind the port.
+    pub fn is_optional(&self) -> bool {
+        !self.port_is_written.0 && self.port == MetricsListener::default().port
     }
 }

@@ -15,6 +15,7 @@ mod credentials;
 mod environment;
 mod error;
 mod events;
+mod files;
 mod limits;
 mod listen;
 mod locate;
@@ -50,6 +51,7 @@ pub use component::*;
 pub use credentials::{is_this_machine, is_well_known, well_known as well_known_credentials};
 pub use error::{Fault, Origin, Problem, Problems};
 pub use events::*;
+pub use files::{UnreadableFile, unreadable_files};
 pub use limits::Limits;
 pub use listen::*;
 pub use locate::{config_file, data_dir, usual_data_dirs};
@@ -102,6 +104,13 @@ pub fn parse(text: &str, name: &Path, environment: &[(OsString, OsString)]) -> R
     let is_written = |key| read::is_written(&tree, &["modules", "register", key]);
     if is_written("enabled") && !is_written("self_service") {
         config.modules.register.self_service = config.modules.register.enabled;
+    }
+    if !read::is_written(&tree, &["storage", "main"]) {
+        config.storage.imply_main();
+    }
+    for (index, listener) in config.listen.metrics.0.iter_mut().enumerate() {
+        listener.port_is_written.0 =
+            read::is_written(&tree, &["listen", "metrics", &index.to_string(), "port"]);
     }
 
     let mut problems = reader.problems;

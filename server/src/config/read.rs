@@ -132,10 +132,14 @@ pub(super) fn expanded(node: &Node) -> Cow<'_, Node> {
 /// Whether the file or the environment sets the key at this path.
 pub(super) fn is_written(node: &Node, path: &[&str]) -> bool {
     let Some((name, rest)) = path.split_first() else { return true };
-    match &expanded(node).content {
-        Content::Table(table) => table.get(*name).is_some_and(|node| is_written(node, rest)),
-        _ => false,
-    }
+    let (node, index) = (expanded(node), name.parse::<usize>().ok());
+    let inner = match &node.content {
+        Content::Table(table) => table.get(*name),
+        Content::Array(entries) => index.and_then(|index| entries.get(index)),
+        Content::Entries(entries) => index.and_then(|index| entries.get(&index)),
+        _ => None,
+    };
+    inner.is_some_and(|node| is_written(node, rest))
 }
 
 /// The paths of all keys and sections, without indices.

@@ -1,7 +1,7 @@
 //! Values: how each type is read and written.
 
 use std::net::{IpAddr, SocketAddr};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::str::FromStr;
 
 use xmpp_core::BareJid;
@@ -27,6 +27,10 @@ pub(super) trait Scalar: Sized {
     fn to_shown_toml(&self) -> Option<String> {
         self.to_toml()
     }
+    /// The value, if it is a path.
+    fn to_file(&self) -> Option<&Path> {
+        None
+    }
 }
 
 impl<T: Scalar> Setting for T {
@@ -39,12 +43,20 @@ impl<T: Scalar> Setting for T {
     fn shown(&self) -> Shown<'_> {
         Shown::Value(self.to_toml().zip(self.to_shown_toml()).map(|(exact, shown)| Toml { exact, shown }))
     }
+
+    fn file(&self) -> Option<&Path> {
+        self.to_file()
+    }
 }
 
 /// A key that may be absent.
 impl<T: Scalar> Scalar for Option<T> {
     fn take(node: &Node, key: &Key, path: &str, reader: &mut Reader) -> Option<Self> {
         T::take(node, key, path, reader).map(Some)
+    }
+
+    fn to_file(&self) -> Option<&Path> {
+        self.as_ref()?.to_file()
     }
 
     fn to_toml(&self) -> Option<String> {
@@ -247,6 +259,10 @@ impl Scalar for PathBuf {
 
     fn to_toml(&self) -> Option<String> {
         Some(quoted(&self.to_string_lossy()))
+    }
+
+    fn to_file(&self) -> Option<&Path> {
+        Some(self)
     }
 }
 

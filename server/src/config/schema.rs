@@ -4,6 +4,7 @@
 //! such walks, and know no key by name.
 
 use std::ops::RangeInclusive;
+use std::path::Path;
 
 use super::read::Reader;
 use super::source::Node;
@@ -52,6 +53,20 @@ pub(super) trait Setting {
     /// Takes what `node` says; faults are reported to `reader`, and leave the setting as it was.
     fn read(&mut self, node: &Node, key: &Key, path: &str, reader: &mut Reader);
     fn shown(&self) -> Shown<'_>;
+    /// The value, if it is a path.
+    fn file(&self) -> Option<&Path> {
+        None
+    }
+}
+
+/// A fact about how a section was written. Two configurations with the same values are equal, however they were written.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct Noted(pub bool);
+
+impl PartialEq for Noted {
+    fn eq(&self, _: &Noted) -> bool {
+        true
+    }
 }
 
 /// A value as TOML.
@@ -78,7 +93,8 @@ pub(super) enum Shown<'a> {
 ///
 /// A line reads `APPLIES NAME: TYPE = DEFAULT, in RANGE, like EXAMPLE;`. APPLIES is `now`, `new` or `restart`
 /// (when a change takes effect), `required` (no default), or `section` (a table of its own). RANGE bounds a number;
-/// EXAMPLE is TOML that the reference file shows for a key that is absent by default.
+/// EXAMPLE is TOML that the reference file shows for a key that is absent by default. A final `noted { NAME }`
+/// adds a [`Noted`] field that is not a key, and that only a restart changes.
 macro_rules! settings {
     (
         $(#[doc = $about:literal])+
@@ -88,22 +104,25 @@ macro_rules! settings {
                 $applies:ident $key:ident : $Type:ty = $default:expr $(, in $range:expr)? $(, like $example:literal)? ;
             )*
         }
+        $( noted { $(#[doc = $noted_doc:literal])+ $noted:ident } )?
     ) => {
         $(#[doc = $about])+
         #[derive(Debug, Clone, PartialEq)]
         pub struct $Name {
             $( $(#[doc = $doc])+ pub $key: $Type, )*
+            $( $(#[doc = $noted_doc])+ pub(super) $noted: $crate::config::schema::Noted, )?
         }
 
         impl Default for $Name {
             fn default() -> Self {
-                $Name { $( $key: $default, )* }
+                $Name { $( $key: $default, )* $( $noted: Default::default(), )? }
             }
         }
 
         impl $crate::config::schema::Reload for $Name {
             fn keep_until_restart(&mut self, running: &Self) {
                 $( settings!(@keep $applies self.$key, running.$key); )*
+                $( self.$noted = running.$noted; )?
             }
         }
 

@@ -1,6 +1,7 @@
 //! `[storage]`.
 
-use std::path::PathBuf;
+use std::fmt;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use super::values::{Limit, Secret};
@@ -11,6 +12,7 @@ settings! {
     /// Where everything durable is kept.
     pub struct Storage {
         /// The main store: "sqlite" or "postgres". ("memory" forgets everything when the server stops, for tests.)
+        /// If this key is not set, storage.postgres.url selects "postgres", unless the SQLite database already has data.
         restart main: MainStore = MainStore::Sqlite;
         /// Writes that may wait for their transaction; those beyond are refused with `wait`.
         restart waiting_writes: u32 = 16_384, in 64..=1_000_000;
@@ -34,9 +36,81 @@ settings! {
         /// The event stream: topics of an Apache Kafka, of which others learn what happens here.
         section kafka: Kafka = Kafka::default();
     }
+    noted {
+        /// Whether `postgres.url` is set and `main` is not.
+        main_is_implied
+    }
+}
+
+/// A PostgreSQL URL that selects nothing, although `storage.main` is not set.
+#[derive(Debug)]
+pub struct IgnoredPostgresUrl {
+    sqlite: PathBuf,
+}
+
+impl IgnoredPostgresUrl {
+    pub const ADVICE: &str = "to move to PostgreSQL, stop the server, run `meerkatctl db copy --from sqlite --to postgres` \
+         and set storage.main = \"postgres\"; to stay, set storage.main = \"sqlite\"";
+
+    pub fn cause(&self) -> String {
+        match cfg!(feature = "postgres") {
+            true => format!(
+                "storage.postgres.url is NOT used, because the SQLite database {} already has data and storage.main is \
+                 not set",
+                self.sqlite.display()
+            ),
+            false => "storage.postgres.url is NOT used, because this binary was built without PostgreSQL"
+                .to_owned(),
+        }
+    }
+}
+
+impl fmt::Display for IgnoredPostgresUrl {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}: {}", self.cause(), Self::ADVICE)
+    }
 }
 
 impl Storage {
+    /// For a configuration without `main`: a PostgreSQL URL selects PostgreSQL, until `choose_main` knows better.
+    pub(super) fn imply_main(&mut self) {
+        self.main_is_implied.0 = self.postgres.url.is_some();
+        if self.main_is_implied.0 && cfg!(feature = "postgres") {
+            self.main = MainStore::Postgres;
+        }
+    }
+
+    /// Completes the choice of the store once the data directory is known. A URL alone never hides existing data.
+    pub fn choose_main(&mut self, data_dir: &Path) {
+        if self.main_is_implied.0
+            && self.main == MainStore::Postgres
+            && crate::plugins::tools::sqlite_has_data(&self.sqlite_path(data_dir))
+        {
+            self.main = MainStore::Sqlite;
+        }
+    }
+
+    pub fn ignored_postgres_url(&self, data_dir: &Path) -> Option<IgnoredPostgresUrl> {
+        let is_ignored = self.main_is_implied.0 && self.main == MainStore::Sqlite;
+        is_ignored.then(|| IgnoredPostgresUrl { sqlite: self.sqlite_path(data_dir) })
+    }
+
+    pub fn sqlite_path(&self, data_dir: &Path) -> PathBuf {
+        self.sqlite.path.clone().unwrap_or_else(|| data_dir.join("meerkat.db"))
+    }
+
+    /// The main store, for the log. It has no secrets.
+    pub fn describe_main(&self, data_dir: &Path) -> String {
+        match self.main {
+            MainStore::Sqlite => {
+                let path = self.sqlite_path(data_dir);
+                format!("SQLite, {}", std::path::absolute(&path).unwrap_or(path).display())
+            }
+            MainStore::Postgres => "PostgreSQL (storage.postgres.url)".to_owned(),
+            MainStore::Memory => "memory; all data is lost when the server stops".to_owned(),
+        }
+    }
+
     /// After which time the schema is finished by itself, if it is.
     pub fn finish_after(&self) -> Option<Duration> {
         let hours = self.finish_upgrade_hours.at_most();
@@ -72,7 +146,7 @@ settings! {
         /// Where it is, as "postgres://USER:PASSWORD@HOST:PORT/DATABASE"; of several hosts, as "HOST:PORT,HOST:PORT",
         /// the one counts that can be written. `?sslmode=verify-full` insists on TLS and a certificate of that
         /// host; `&sslrootcert=FILE` trusts a certificate authority beside the system's. It is shown without the
-        /// password.
+        /// password. With storage.main = "sqlite" only `meerkatctl db copy` uses it.
         restart url: Option<Secret> = None, like "\"postgres://meerkat:meerkat@127.0.0.1:5432/meerkat\"";
         /// Connections at one time, beside the one that saves messages.
         restart connections: u32 = 10, in 2..=1_000;

@@ -1,6 +1,6 @@
 //! Commands to the database itself, for which as a rule no server is asked.
 
-use std::io::Write;
+use std::io::{self, IsTerminal, Write};
 use std::path::Path as FilePath;
 use std::process::ExitCode;
 
@@ -56,6 +56,33 @@ fn flush_server(socket: &FilePath) -> Result<(), Failure> {
     }
 }
 
+/// A terminal would corrupt an archive, and so would JSON on the same stream.
+fn check_streams(command: &DatabaseCommand, as_json: bool) -> Result<(), Failure> {
+    let why = if command.writes_archive() && as_json {
+        "--json cannot be combined with `db backup -`, which writes the archive to standard output"
+    } else if command.writes_archive() && io::stdout().is_terminal() {
+        "refusing to write an archive to a terminal: redirect standard output, and omit -t from docker or kubectl"
+    } else if command.reads_archive() && io::stdin().is_terminal() {
+        "refusing to read an archive from a terminal: redirect standard input, and use -i without -t for docker or kubectl"
+    } else {
+        return Ok(());
+    };
+    Err(Failure::Usage(why.to_owned()))
+}
+
+/// A running node would go on with the state that it has in memory.
+fn require_stopped(socket: &FilePath) -> Result<(), Failure> {
+    match Connection::open(socket) {
+        Ok(_) => {
+            let why =
+                format!("a server answers on {}: stop it, then run this command again", socket.display());
+            Err(Failure::Refused(Refusal::new(Code::Unavailable, why)))
+        }
+        Err(Failure::NoServer { error, .. }) if error.kind() != io::ErrorKind::PermissionDenied => Ok(()),
+        Err(failure) => Err(failure),
+    }
+}
+
 pub fn run(
     mut command: DatabaseCommand,
     socket: &FilePath,
@@ -64,13 +91,22 @@ pub fn run(
     out: &mut impl Write,
 ) -> Result<ExitCode, Failure> {
     let refused = |why: String| Failure::Refused(Refusal::new(Code::Unavailable, why));
+    check_streams(&command, as_json)?;
+    if matches!(command, DatabaseCommand::ForgetCluster(_)) {
+        require_stopped(socket)?;
+    }
     if command.finishes_a_file() && finish_by_server(socket)? {
         command = command.to_status();
     }
     if matches!(command, DatabaseCommand::Backup { .. }) {
         flush_server(socket)?;
     }
+    let writes_archive = command.writes_archive();
     let outcome = command.run().map_err(refused)?;
+    if writes_archive {
+        outcome.lines.iter().for_each(|line| eprintln!("{line}"));
+        return Ok(ExitCode::SUCCESS);
+    }
     match as_json {
         true => json::done(out, path, &outcome.result),
         false => outcome.lines.iter().try_for_each(|line| writeln!(out, "{line}")),

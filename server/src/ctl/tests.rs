@@ -41,7 +41,7 @@ fn the_commands_are_those_that_scripts_know() {
         domain add, domain remove, domain enable, domain disable, domain details, domain list, \
         events status, cluster list, cluster status, cluster join, cluster leave, cluster remove, cluster sessions, \
         cluster transfer-leader, cluster drain, cluster upgrade, cluster snapshot, cluster bootstrap, cluster certificate, mnesia running_db_nodes, \
-        db status, db migrate, db check, db accept, db copy, db backup, db restore, doctor, \
+        db status, db migrate, db check, db accept, db copy, db backup, db restore, db forgetCluster, doctor, \
         join_cluster, leave_cluster, remove_from_cluster, started, status, stop, version, completions, manual";
     assert_eq!(commands().join(", "), expected);
 }

@@ -1,33 +1,61 @@
 //! `meerkatctl db backup` and `db restore`: what is said of them.
 
+use std::fs::File;
+use std::io::{self, BufReader, BufWriter};
+use std::os::fd::AsFd;
 use std::path::Path;
 use std::time::Instant;
 
-use super::Outcome;
+use super::{Outcome, is_stream};
 use crate::config::{Config, MainStore};
-use crate::plugins::backup::{self, BackupError, Contents, Files};
+use crate::plugins::backup::{self, ArchiveError, BackupError, Contents, Files, Source};
+
+const BUFFER_BYTES: usize = 256 << 10;
 
 pub async fn save(config: &Config, data_dir: &Path, folder: &Path, files: bool) -> Result<Outcome, String> {
     let begun = Instant::now();
     refuse_others(config)?;
-    let saved = backup::save(config, data_dir, folder, files).await.map_err(sentence)?;
-    let seconds = begun.elapsed().as_secs_f64();
-    let message = format!("{} has all of it, after {seconds:.1} s", folder.display());
-    Ok(outcome(&saved, files, message))
+    let (saved, name) = match is_stream(folder) {
+        true => (stream(config, data_dir, files).await, "the archive".to_owned()),
+        false => (backup::save(config, data_dir, folder, files).await, folder.display().to_string()),
+    };
+    let message = format!("{name} has all of it, after {:.1} s", begun.elapsed().as_secs_f64());
+    Ok(outcome(&saved.map_err(sentence)?, files, message))
 }
 
-pub async fn restore(config: &Config, data_dir: &Path, folder: &Path) -> Result<Outcome, String> {
+async fn stream(config: &Config, data_dir: &Path, files: bool) -> Result<Contents, BackupError> {
+    // Not through `Stdout`, which flushes at every newline byte.
+    let out = File::from(io::stdout().as_fd().try_clone_to_owned().map_err(ArchiveError::Write)?);
+    let mut buffered = BufWriter::with_capacity(BUFFER_BYTES, &out);
+    let contents = backup::stream(config, data_dir, &mut buffered, files).await?;
+    if out.metadata().is_ok_and(|metadata| metadata.is_file()) {
+        out.sync_all().map_err(ArchiveError::Write)?;
+    }
+    Ok(contents)
+}
+
+pub async fn restore(
+    config: &Config,
+    data_dir: &Path,
+    folder: &Path,
+    replace: bool,
+) -> Result<Outcome, String> {
     refuse_others(config)?;
-    let restored = backup::restore(config, data_dir, folder).await.map_err(sentence)?;
-    let message = format!("{} has the data of {}: start the server", data_dir.display(), folder.display());
-    Ok(outcome(&restored, true, message))
+    let mut input = BufReader::with_capacity(BUFFER_BYTES, io::stdin());
+    let (source, name) = match is_stream(folder) {
+        true => (Source::Archive(&mut input), "the archive".to_owned()),
+        false => (Source::Folder(folder), folder.display().to_string()),
+    };
+    let restored = backup::restore(config, data_dir, source, replace).await.map_err(sentence)?;
+    Ok(outcome(&restored, true, format!("{} has the data of {name}: start the server", data_dir.display())))
 }
 
 fn refuse_others(config: &Config) -> Result<(), String> {
     match config.storage.main {
         MainStore::Sqlite => Ok(()),
         MainStore::Postgres => {
-            Err("the database is PostgreSQL's (storage.main), whose own tools save it: pg_dump, pg_restore"
+            Err("the main store is PostgreSQL: use pg_dump and pg_restore (docs/backup.md); for a \
+             backup of SQLite, set storage.main = \"sqlite\""
                 .to_owned())
         }
         MainStore::Memory => Err("storage.main = \"memory\" keeps nothing that could be saved".to_owned()),

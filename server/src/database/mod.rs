@@ -15,6 +15,8 @@ use xmpp_core::date::format_utc;
 
 use crate::admin::SOCKET_NAME;
 use crate::config::{self, Config, MainStore};
+use crate::membership;
+use crate::permissions;
 use crate::plugins::tools::{self, Accepted, Status};
 use crate::storage::SchemaStatus;
 
@@ -49,7 +51,7 @@ pub enum DatabaseCommand {
     },
     /// Save a server on SQLite into a new folder, while it runs or not: database, uploads, old messages in files
     Backup {
-        /// The folder to make
+        /// The folder to create, with its parents; or - to write a tar archive to standard output
         folder: PathBuf,
         /// Only the database
         #[arg(long)]
@@ -57,13 +59,19 @@ pub enum DatabaseCommand {
         #[command(flatten)]
         place: Place,
     },
-    /// Put a backup back, where there are no data
+    /// Restore a backup of SQLite while the server is stopped
     Restore {
-        /// The folder that `db backup` made
+        /// The folder that `db backup` created; or - to read a tar archive from standard input
         folder: PathBuf,
+        /// Restore over existing data; the old database is kept with the suffix .replaced
+        #[arg(long)]
+        replace: bool,
         #[command(flatten)]
         place: Place,
     },
+    /// Delete the cluster state of this stopped node, as a restore of PostgreSQL requires; it rejoins as a new node
+    #[command(name = "forgetCluster", alias = "forget-cluster")]
+    ForgetCluster(Place),
 }
 
 /// What can be copied.
@@ -106,6 +114,7 @@ impl DatabaseCommand {
             DatabaseCommand::Copy { .. } => "copy",
             DatabaseCommand::Backup { .. } => "backup",
             DatabaseCommand::Restore { .. } => "restore",
+            DatabaseCommand::ForgetCluster(_) => "forgetCluster",
         }
     }
 
@@ -115,10 +124,20 @@ impl DatabaseCommand {
             | DatabaseCommand::Migrate { place, .. }
             | DatabaseCommand::Check(place)
             | DatabaseCommand::Accept(place)
+            | DatabaseCommand::ForgetCluster(place)
             | DatabaseCommand::Copy { place, .. }
             | DatabaseCommand::Backup { place, .. }
             | DatabaseCommand::Restore { place, .. } => place,
         }
+    }
+
+    /// Whether standard output carries an archive, and therefore no messages.
+    pub fn writes_archive(&self) -> bool {
+        matches!(self, DatabaseCommand::Backup { folder, .. } if is_stream(folder))
+    }
+
+    pub fn reads_archive(&self) -> bool {
+        matches!(self, DatabaseCommand::Restore { folder, .. } if is_stream(folder))
     }
 
     /// Is it the end of an upgrade, of a file that one server has for itself?
@@ -137,47 +156,52 @@ impl DatabaseCommand {
         // The one TLS provider; whoever asks for the default gets this one.
         let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-        runtime.map_err(|error| error.to_string())?.block_on(self.perform())
+        let runtime = runtime.map_err(|error| error.to_string())?;
+        let (config, data_dir) = self.place().read()?;
+        runtime.block_on(self.perform(&config, &data_dir)).map_err(|error| {
+            // Commands to PostgreSQL may run on any machine, and a message of several lines has its explanation.
+            let denied = permissions::audit(&config, &data_dir);
+            let is_relevant = config.storage.main == MainStore::Sqlite && !error.contains('\n');
+            permissions::explain(&error, denied.filter(|_| is_relevant))
+        })
     }
 
-    async fn perform(self) -> Result<Outcome, String> {
-        let (config, data_dir) = self.place().read()?;
+    async fn perform(self, config: &Config, data_dir: &Path) -> Result<Outcome, String> {
         match self {
-            DatabaseCommand::Status(_) => {
-                tools::status(&config, &data_dir).await.map(|status| shown(&status))
-            }
+            DatabaseCommand::Status(_) => tools::status(config, data_dir).await.map(|status| shown(&status)),
             DatabaseCommand::Migrate { finish: false, .. } => {
-                tools::migrate(&config, &data_dir).await.map(|status| shown(&status))
+                tools::migrate(config, data_dir).await.map(|status| shown(&status))
             }
             DatabaseCommand::Migrate { finish: true, .. } => {
-                tools::finish(&config, &data_dir).await.map(|status| shown(&status))
+                tools::finish(config, data_dir).await.map(|status| shown(&status))
             }
-            DatabaseCommand::Check(_) => match tools::check(&config, &data_dir).await {
+            DatabaseCommand::Check(_) => match tools::check(config, data_dir).await {
                 Ok(findings) => {
-                    tools::schema_status(&config, &data_dir).await.map(|schema| found(findings, schema))
+                    tools::schema_status(config, data_dir).await.map(|schema| found(findings, schema))
                 }
                 Err(error) => Err(error),
             },
-            DatabaseCommand::Accept(_) => {
-                tools::accept(&config, &data_dir).await.map(|found| accepted(&found))
-            }
+            DatabaseCommand::Accept(_) => tools::accept(config, data_dir).await.map(|found| accepted(&found)),
             DatabaseCommand::Copy { from: From::Sqlite, to: To::Postgres, .. } => {
                 let mut bar = Bar::default();
-                let copied = tools::copy(&config, &data_dir, &mut |thousandths| bar.tell(thousandths)).await;
+                let copied = tools::copy(config, data_dir, &mut |thousandths| bar.tell(thousandths)).await;
                 bar.clear();
-                copied.map(|lines| Outcome {
-                    result: serde_json::json!({ "copied": lines }),
-                    lines,
-                    is_bad: false,
+                copied.map(|mut lines| {
+                    let result = serde_json::json!({ "copied": lines });
+                    if config.storage.main != MainStore::Postgres {
+                        lines.push("Now set storage.main = \"postgres\" and start the server.".to_owned());
+                    }
+                    Outcome { result, lines, is_bad: false }
                 })
             }
+            DatabaseCommand::ForgetCluster(_) => return forget_cluster(data_dir),
             #[cfg(feature = "sqlite")]
             DatabaseCommand::Backup { folder, without_files, .. } => {
-                return backup::save(&config, &data_dir, &folder, !without_files).await;
+                return backup::save(config, data_dir, &folder, !without_files).await;
             }
             #[cfg(feature = "sqlite")]
-            DatabaseCommand::Restore { folder, .. } => {
-                return backup::restore(&config, &data_dir, &folder).await;
+            DatabaseCommand::Restore { folder, replace, .. } => {
+                return backup::restore(config, data_dir, &folder, replace).await;
             }
             #[cfg(not(feature = "sqlite"))]
             DatabaseCommand::Backup { .. } | DatabaseCommand::Restore { .. } => {
@@ -186,6 +210,27 @@ impl DatabaseCommand {
         }
         .map_err(|error| error.to_string())
     }
+}
+
+/// Whether the argument stands for standard input or output.
+fn is_stream(folder: &Path) -> bool {
+    folder.as_os_str() == "-"
+}
+
+fn forget_cluster(data_dir: &Path) -> Result<Outcome, String> {
+    let folder = membership::ClusterFolder::of(data_dir);
+    let name = folder.folder().display();
+    let deleted = folder.delete().map_err(|error| {
+        let denied =
+            permissions::Denied::writing(folder.folder()).or_else(|| permissions::Denied::writing(data_dir));
+        permissions::explain(&format!("failed to delete {name}: {error}"), denied)
+    })?;
+    let message = match deleted {
+        true => format!("Deleted {name}. At its next start this node joins as a new node."),
+        false => format!("{name} does not exist. This node has no cluster state."),
+    };
+    let result = serde_json::json!({ "deleted": deleted, "message": message });
+    Ok(Outcome { result, lines: vec![message], is_bad: false })
 }
 
 impl Place {
@@ -213,8 +258,10 @@ impl Place {
     fn read(&self) -> Result<(Config, PathBuf), String> {
         let environment = config::environment();
         let file = config::config_file(self.config.as_deref(), &environment);
-        let config = config::load(file.as_deref(), &environment).map_err(|problems| problems.to_string())?;
+        let mut config =
+            config::load(file.as_deref(), &environment).map_err(|problems| problems.to_string())?;
         let data_dir = config::data_dir(self.data.as_deref(), &environment, &config);
+        config.storage.choose_main(&data_dir);
         Ok((config, data_dir))
     }
 }

@@ -1,9 +1,11 @@
-//! The machine: room on the disk, memory, open files.
+//! The machine: the data directory and its disk, memory, open files.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use crate::config::Config;
+use crate::config::{Config, IgnoredPostgresUrl};
+use crate::open_files::{Budget, Limits};
+use crate::permissions::{self, Denied};
 use crate::storage::Finding;
 
 const MEGABYTE: u64 = 1 << 20;
@@ -12,17 +14,20 @@ const DISK_WARNING: u64 = 1024 * MEGABYTE;
 const DISK_FAILED: u64 = 64 * MEGABYTE;
 const INODES_FAILED: u64 = 1_000;
 const MEMORY_WARNING: u64 = 256 * MEGABYTE;
-/// Files of a server that are no connections of clients: its database, sockets, certificates.
-const OTHER_FILES: u64 = 128;
+const OPEN_FILES_FAILED: u64 = 256;
 
 pub fn examine(config: &Config, data_dir: &Path, is_server: bool) -> Vec<Finding> {
-    let mut findings = disk(data_dir);
+    let ignored = config.storage.ignored_postgres_url(data_dir);
+    let mut findings = Vec::from_iter(
+        ignored.map(|ignored| Finding::warning("store", ignored.cause(), IgnoredPostgresUrl::ADVICE)),
+    );
+    findings.extend(disk(data_dir, permissions::audit(config, data_dir)));
     findings.extend(memory());
-    findings.extend(open_files(config, is_server));
+    findings.push(open_files(config, is_server));
     findings
 }
 
-fn disk(data_dir: &Path) -> Vec<Finding> {
+fn disk(data_dir: &Path, denied: Option<Denied>) -> Vec<Finding> {
     // A folder that is to be made has the disk of the one in which it is made.
     let Some(folder) = data_dir.ancestors().find(|folder| folder.is_dir()) else {
         return vec![Finding::failed(
@@ -33,7 +38,9 @@ fn disk(data_dir: &Path) -> Vec<Finding> {
     };
     let folder = if folder.as_os_str().is_empty() { Path::new(".") } else { folder };
     let mut findings = vec![room(data_dir, folder)];
-    if let Err(error) = try_to_write(folder) {
+    if let Some(denied) = denied {
+        findings.push(Finding::failed("disk", denied.to_string(), denied.advice()));
+    } else if let Err(error) = try_to_write(folder) {
         findings.push(Finding::failed(
             "disk",
             format!("{} cannot be written: {error}", folder.display()),
@@ -109,21 +116,21 @@ fn memory() -> Option<Finding> {
     })
 }
 
-fn open_files(config: &Config, is_server: bool) -> Option<Finding> {
-    let limits = fs::read_to_string("/proc/self/limits").ok()?;
-    let line = limits.lines().find_map(|line| line.strip_prefix("Max open files"))?;
-    let most = line.split_whitespace().next()?;
-    let wanted = u64::from(config.limits.connections) + OTHER_FILES;
-    let who = if is_server { "this server" } else { "a server that is started from here" };
+fn open_files(config: &Config, is_server: bool) -> Finding {
+    let (budget, Limits { soft, hard }) = (Budget::of(config), Limits::current());
+    // A starting server raises its soft limit to the hard one.
+    let (who, limit) =
+        if is_server { ("this server", soft) } else { ("a server that is started from here", hard) };
     let seen = format!(
-        "{who} may have {most} files open; limits.connections = {} needs {wanted}",
+        "{who} may have {limit} files open, enough for about {} connections; limits.connections = {}",
+        budget.capacity(limit),
         config.limits.connections
     );
-    let advice = "raise the limit (LimitNOFILE= of systemd, `ulimit -n`), or lower limits.connections to what there will be";
-    Some(match most.parse::<u64>() {
-        Ok(most) if most < 2 * OTHER_FILES => Finding::failed("limits", seen, advice),
-        Ok(most) if most < wanted => Finding::warning("limits", seen, advice),
-        // No bound.
-        _ => Finding::ok("limits", seen),
-    })
+    if limit < OPEN_FILES_FAILED {
+        Finding::failed("limits", seen, budget.advice())
+    } else if budget.fits(limit) {
+        Finding::ok("limits", seen)
+    } else {
+        Finding::warning("limits", seen, budget.advice())
+    }
 }

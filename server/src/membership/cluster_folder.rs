@@ -69,6 +69,14 @@ impl ClusterFolder {
         self.clear_logs(None)
     }
 
+    /// Deletes the whole directory, and returns whether it existed.
+    pub fn delete(&self) -> io::Result<bool> {
+        match std::fs::remove_dir_all(&self.0) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(false),
+            deleted => deleted.map(|()| true),
+        }
+    }
+
     /// Removes logs of other ids than this one.
     pub fn clear_logs(&self, but: Option<u32>) -> io::Result<()> {
         let kept = but.map(|id| self.log(id));

@@ -33,9 +33,10 @@ use tokio::sync::watch;
 use crate::config::NodeName;
 use crate::storage::{Store, StoreError};
 use crate::telemetry::health::Condition;
-use cluster_folder::{ClusterFolder, NodeFile};
+use cluster_folder::NodeFile;
 use raft_thread::RaftThread;
 
+pub(crate) use cluster_folder::ClusterFolder;
 pub use environment::read_environment;
 pub use erlang::running_db_nodes;
 pub use force_new_cluster::force_new_cluster;

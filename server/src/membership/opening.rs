@@ -125,8 +125,8 @@ fn without_database(plan: &Plan, part: &Part) -> Result<Arc<Membership>, OpenErr
     say(&format!("Meerkat cluster primary node {name}"));
     say(&format!("Clustered {name} with {name}"));
     tracing::warn!(
-        "nobody can join this node: its accounts and messages are in a file of its own (storage.main); \
-         set storage.postgres.url, `meerkatctl db copy` brings over what there is"
+        "no other node can join this one, because its store is not shared; a cluster needs storage.main = \"postgres\" \
+         and storage.postgres.url on all nodes (`meerkatctl db copy` copies the data from SQLite)"
     );
     Ok(Membership::alone(name.clone()))
 }
@@ -162,8 +162,8 @@ async fn identify(opening: &Opening<'_>, part: &Part, place: &ClusterFolder) -> 
         NodeIdentity::Removed(id) => return Ok(Known::Out(id)),
         NodeIdentity::OtherCluster => {
             return Err(OpenError::Refused(format!(
-                "{} is of another cluster than the database: look at storage.postgres.url, or remove that folder to \
-                 join the database's cluster as a new node",
+                "{} is of another cluster than the database: check storage.postgres.url, or run `meerkatctl db \
+                 forgetCluster` to join the database's cluster as a new node",
                 place.folder().display()
             )));
         }

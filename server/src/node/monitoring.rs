@@ -6,6 +6,7 @@ use std::sync::{Arc, OnceLock, Weak};
 
 use parking_lot::Mutex;
 
+use super::ports::unless_default;
 use super::{Node, StartError};
 use crate::config::Config;
 use crate::streams::listener::listen;
@@ -36,7 +37,8 @@ impl Monitoring {
             let address = SocketAddr::new(settings.ip, settings.port);
             let refused =
                 |error| StartError::Listen { address, key: format!("listen.metrics[{index}].port"), error };
-            let listener = listen(settings.ip, settings.port, 128).map_err(refused)?;
+            let bound = listen(settings.ip, settings.port, 128).map_err(refused);
+            let Some(listener) = unless_default(bound, settings.is_optional())? else { continue };
             listeners.push((listener.local_addr().map_err(refused)?, listener));
         }
         let mut addresses = Vec::new();

@@ -5,7 +5,9 @@ use std::sync::Arc;
 
 use super::{Node, StartError};
 use crate::config::{self, Config, Listen};
+use crate::open_files::Budget;
 use crate::streams::listener::Listener;
+use crate::streams::reserve::Reserve;
 
 /// Where a node listens.
 #[derive(Default)]
@@ -22,14 +24,12 @@ impl Node {
         let listen = &config.listen;
         let default = Listen::default();
         let mut listening = Listening::default();
+        let reserve = Arc::new(Reserve::new(Budget::of(config), self.metrics.clone()));
         let bind = |(kind, index): (&str, usize), (ip, port), backlog, connections, proxies: &[_]| {
             let address = SocketAddr::new(ip, port);
             let key = format!("listen.{kind}[{index}].port");
-            Listener::bind(address, backlog, connections, proxies).map_err(|error| StartError::Listen {
-                address,
-                key,
-                error,
-            })
+            Listener::bind(address, backlog, connections, proxies, reserve.clone())
+                .map_err(|error| StartError::Listen { address, key, error })
         };
         for (index, at) in listen.c2s.iter().enumerate() {
             let listener = bind(
@@ -40,6 +40,8 @@ impl Node {
                 &at.proxy_protocol_from,
             )?;
             let (c2s, tls) = (self.c2s.clone(), at.tls);
+            let listener =
+                if tls == config::TlsMode::Direct { listener } else { listener.with_health_checks() };
             listening.c2s.push((listener.address, tls));
             tokio::spawn(
                 listener.run(self.closing.subscribe(), move |arrival| c2s.clone().serve(arrival, tls)),
@@ -93,7 +95,7 @@ impl Node {
             let address = SocketAddr::new(config.modules.proxy.ip, config.modules.proxy.port);
             let proxy = self.proxy.clone();
             let listener =
-                Listener::bind(address, 128, crate::socks5::CONNECTIONS, &[]).map_err(|error| {
+                Listener::bind(address, 128, crate::socks5::CONNECTIONS, &[], reserve).map_err(|error| {
                     StartError::Listen { address, key: "modules.proxy.port".to_owned(), error }
                 })?;
             let _ = proxy.address.set(listener.address);
@@ -104,10 +106,10 @@ impl Node {
 }
 
 /// A configuration that does not name these ports still starts beside another server.
-fn unless_default(
-    bound: Result<Listener, StartError>,
+pub(super) fn unless_default<T>(
+    bound: Result<T, StartError>,
     is_default: bool,
-) -> Result<Option<Listener>, StartError> {
+) -> Result<Option<T>, StartError> {
     match bound {
         Err(error) if is_default => {
             tracing::warn!("{error}; the server goes on without that port");

@@ -9,19 +9,24 @@
 //! FOLDER/tls/                  what the server signed itself
 //! ```
 
+mod archive;
 mod copying;
+mod restore;
 
 use std::collections::HashSet;
+use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use serde::Serialize;
 
-use self::copying::{Unfinished, copy_file, copy_folder, give_to_owner_of, is_empty, sync_folders};
+use self::copying::{Scratch, Transfer, Unfinished, copy_file, copy_folder};
 use super::sqlite::{self, backup as database};
 use super::{cold_folder, disk, sqlite_options, uploads_folder};
 use crate::config::Config;
 use crate::storage::{BlobKind, BlobPlace, StoreError};
+pub use archive::ArchiveError;
 pub use copying::CopyError;
+pub use restore::{Source, restore};
 
 const DATABASE: &str = "meerkat.db";
 const UPLOADS: &str = "uploads";
@@ -32,6 +37,7 @@ const TLS: &str = "tls";
 #[derive(Debug)]
 pub enum BackupError {
     Copy(CopyError),
+    Archive(ArchiveError),
     Store(StoreError),
     /// A file of the cold archive, which has messages that nothing else has.
     ColdFileGone(PathBuf),
@@ -70,15 +76,56 @@ pub async fn save(
     folder: &Path,
     files: bool,
 ) -> Result<Contents, BackupError> {
+    // Without a trailing slash, which would put the suffix of the unfinished directory inside it.
+    let folder: PathBuf = folder.components().collect();
+    let backup = Unfinished::create(&folder)?;
+    let (mut contents, uploads) = snapshot(config, data_dir, backup.path(), files, Transfer::Copy).await?;
+    let (from, to) = (uploads_folder(config, data_dir), backup.path().join(UPLOADS));
+    contents.uploads = copy_blobs(&uploads, &from, &to, Transfer::Copy)?;
+    backup.finish(&folder)?;
+    Ok(contents)
+}
+
+/// Like `save`, but writes a tar archive. The copy of the database is staged beside the original, which is the only
+/// writable place in a read-only container.
+pub async fn stream(
+    config: &Config,
+    data_dir: &Path,
+    out: &mut dyn Write,
+    files: bool,
+) -> Result<Contents, BackupError> {
     let sqlite = sqlite_options(config, data_dir);
-    let backup = Unfinished::create(folder)?;
-    let (uploads_to, cold_to) = (backup.path().join(UPLOADS), backup.path().join(COLD));
-    let cold_from = cold_folder(config, data_dir);
+    // Fails before any directory is created if there is no database.
+    sqlite::tools::schema_status(&sqlite).await?;
+    let staging = Scratch::create(&sqlite::suffixed(&sqlite.path, ".backup.unfinished"))?;
+    let (mut contents, uploads) = snapshot(config, data_dir, staging.path(), files, Transfer::Link).await?;
+    let mut archive = archive::Writer::new(out);
+    for file in copying::files_below(staging.path())? {
+        archive.append(&file, file.strip_prefix(staging.path()).unwrap_or(&file))?;
+    }
+    drop(staging);
+    let from = uploads_folder(config, data_dir);
+    contents.uploads =
+        each_blob(&uploads, |path| archive.append(&from.join(path), &Path::new(UPLOADS).join(path)))?;
+    archive.finish()?;
+    Ok(contents)
+}
+
+/// Copies everything but the uploads into a directory, and returns the uploads that the copy refers to.
+async fn snapshot(
+    config: &Config,
+    data_dir: &Path,
+    folder: &Path,
+    files: bool,
+    transfer: Transfer,
+) -> Result<(Contents, Vec<BlobPlace>), BackupError> {
+    let sqlite = sqlite_options(config, data_dir);
+    let (cold_from, cold_to) = (cold_folder(config, data_dir), folder.join(COLD));
     if files {
         // One that is written anew goes while the database is copied, whose copy may still name it.
-        copy_blobs(&database::places(&sqlite).await?.cold, &cold_from, &cold_to)?;
+        copy_blobs(&database::places(&sqlite).await?.cold, &cold_from, &cold_to, transfer)?;
     }
-    let copy = sqlite::Options::new(backup.path().join(DATABASE));
+    let copy = sqlite::Options::new(folder.join(DATABASE));
     database::copy(&sqlite, &copy.path).await?;
     let mut contents = Contents {
         accounts: database::accounts(&copy).await?,
@@ -87,90 +134,37 @@ pub async fn save(
         cold: Files::default(),
         tls: Files::default(),
     };
-    if files {
-        let places = database::places(&copy).await?;
-        contents.cold = copy_blobs(&places.cold, &cold_from, &cold_to)?;
-        if contents.cold.gone > 0 {
-            return Err(BackupError::ColdFileGone(cold_from));
-        }
-        remove_others(&places.cold, &cold_to)?;
-        contents.uploads = copy_blobs(&places.uploads, &uploads_folder(config, data_dir), &uploads_to)?;
-        contents.tls = copy_folder(&data_dir.join(TLS), &backup.path().join(TLS))?.into();
+    if !files {
+        return Ok((contents, Vec::new()));
     }
-    backup.finish(folder)?;
-    Ok(contents)
-}
-
-/// Puts a backup where a server that is started finds it. The database comes last: without it there is nothing that a
-/// server would use.
-pub async fn restore(config: &Config, data_dir: &Path, folder: &Path) -> Result<Contents, BackupError> {
-    let from = sqlite::Options::new(folder.join(DATABASE));
-    if !from.path.is_file() {
-        return Err(BackupError::NoBackup(folder.to_owned()));
+    let places = database::places(&copy).await?;
+    contents.cold = copy_blobs(&places.cold, &cold_from, &cold_to, transfer)?;
+    if contents.cold.gone > 0 {
+        return Err(BackupError::ColdFileGone(cold_from));
     }
-    let path = sqlite_options(config, data_dir).path;
-    let _lock = sqlite::lock(&path)?;
-    // The log of another database would be taken for this one's.
-    let beside = ["", "-wal", "-journal"].map(|suffix| sqlite::suffixed(&path, suffix));
-    if let Some(there) = beside.into_iter().find(|file| file.exists()) {
-        return Err(BackupError::HasData(there));
-    }
-    let places = [
-        (folder.join(UPLOADS), uploads_folder(config, data_dir)),
-        (folder.join(COLD), cold_folder(config, data_dir)),
-        (folder.join(TLS), data_dir.join(TLS)),
-    ];
-    for (_, to) in places.iter().filter(|(from, _)| from.exists()) {
-        if !is_empty(to)? {
-            return Err(BackupError::HasData(to.clone()));
-        }
-    }
-    database::examine(&from).await?;
-    let staged = Unfinished::create(&sqlite::suffixed(&path, ".restored"))?;
-    let copy = sqlite::Options::new(staged.path().join(DATABASE));
-    database::copy(&from, &copy.path).await?;
-    database::revive(&copy.path).await?;
-    let accounts = database::accounts(&copy).await?;
-    let bytes = copying::finish_file(&copy.path)?;
-    let [uploads, cold, tls] = copy_files(&places, data_dir).inspect_err(|_| {
-        // They were empty.
-        let copied = places.iter().filter(|(from, _)| from.exists());
-        copied.for_each(|(_, to)| copying::clear(to));
-    })?;
-    give_to_owner_of(data_dir, &copy.path)?;
-    give_to_owner_of(data_dir, &sqlite::suffixed(&path, ".lock"))?;
-    copying::rename(&copy.path, &path)?;
-    Ok(Contents { accounts, bytes, uploads, cold, tls })
-}
-
-fn copy_files(places: &[(PathBuf, PathBuf); 3], data_dir: &Path) -> Result<[Files; 3], CopyError> {
-    let mut copied = [Files::default(); 3];
-    for (files, (from, to)) in copied.iter_mut().zip(places) {
-        *files = copy_folder(from, to)?.into();
-        sync_folders(to)?;
-        give_to_owner_of(data_dir, to)?;
-    }
-    Ok(copied)
+    remove_others(&places.cold, &cold_to)?;
+    contents.tls = copy_folder(&data_dir.join(TLS), &folder.join(TLS), Transfer::Copy)?;
+    Ok((contents, places.uploads))
 }
 
 /// Copies those that are not there yet.
-fn copy_blobs(places: &[BlobPlace], from: &Path, to: &Path) -> Result<Files, BackupError> {
-    let mut copied = Files::default();
+fn copy_blobs(places: &[BlobPlace], from: &Path, to: &Path, transfer: Transfer) -> Result<Files, CopyError> {
+    each_blob(places, |path| copy_file(&from.join(path), &to.join(path), transfer))
+}
+
+/// Calls `save` with the relative path of each blob on disk. It returns the size, or `None` for a missing file.
+fn each_blob<E>(
+    places: &[BlobPlace],
+    mut save: impl FnMut(&Path) -> Result<Option<u64>, E>,
+) -> Result<Files, E> {
+    let mut saved = Files::default();
     for place in places {
-        if place.kind != BlobKind::Disk {
-            copied.in_s3 += 1;
-            continue;
-        }
-        let path = disk::path_of(&place.name);
-        match copy_file(&from.join(&path), &to.join(&path))? {
-            Some(bytes) => {
-                copied.files += 1;
-                copied.bytes += bytes;
-            }
-            None => copied.gone += 1,
+        match place.kind == BlobKind::Disk {
+            true => saved.count(save(&disk::path_of(&place.name))?),
+            false => saved.in_s3 += 1,
         }
     }
-    Ok(copied)
+    Ok(saved)
 }
 
 /// Removes what was copied before it was known whether the database names it.
@@ -185,15 +179,28 @@ fn remove_others(places: &[BlobPlace], folder: &Path) -> Result<(), BackupError>
     Ok(())
 }
 
-impl From<copying::Copied> for Files {
-    fn from(copied: copying::Copied) -> Files {
-        Files { files: copied.files, bytes: copied.bytes, ..Files::default() }
+impl Files {
+    /// Counts a file by its size, or a missing one.
+    fn count(&mut self, bytes: Option<u64>) {
+        match bytes {
+            Some(bytes) => {
+                self.files += 1;
+                self.bytes += bytes;
+            }
+            None => self.gone += 1,
+        }
     }
 }
 
 impl From<StoreError> for BackupError {
     fn from(error: StoreError) -> BackupError {
         BackupError::Store(error)
+    }
+}
+
+impl From<ArchiveError> for BackupError {
+    fn from(error: ArchiveError) -> BackupError {
+        BackupError::Archive(error)
     }
 }
 
@@ -207,6 +214,7 @@ impl std::fmt::Display for BackupError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             BackupError::Copy(error) => write!(f, "{error}"),
+            BackupError::Archive(error) => write!(f, "{error}"),
             // It names the file, of which there are several here.
             BackupError::Store(error) => f.write_str(error.reason()),
             BackupError::ColdFileGone(folder) => write!(
@@ -220,7 +228,7 @@ impl std::fmt::Display for BackupError {
             }
             BackupError::HasData(path) => write!(
                 f,
-                "{} is there already, and nothing is written over data: move it away, or name another folder by --data",
+                "{} is there already, and nothing is written over data: add --replace, or name another folder by --data",
                 path.display()
             ),
         }

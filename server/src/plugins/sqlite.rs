@@ -56,7 +56,7 @@ use failure::Named;
 use log::Log;
 use logouts::{Logout, Logouts};
 use maintenance::Maintenance;
-pub use open::{Options, lock, suffixed, wrong_disk};
+pub use open::{Options, lock_for_tool, suffixed, wrong_disk};
 use readers::Readers;
 #[cfg(test)]
 pub use schema::STEPS;

@@ -64,6 +64,26 @@ impl Status {
     }
 }
 
+/// Whether an SQLite database has ever had accounts, or has other data of users. One that cannot be examined counts as
+/// having data, so that opening it reports the error and the server does not silently start on another store.
+#[cfg(feature = "sqlite")]
+pub fn sqlite_has_data(path: &Path) -> bool {
+    if path.metadata().map_or(true, |file| file.len() == 0) {
+        return false;
+    }
+    let examine = || {
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().ok()?;
+        runtime.block_on(super::sqlite::tools::has_data(&super::sqlite::Options::new(path))).ok()
+    };
+    // Callers may be inside a runtime, where another one cannot be started.
+    std::thread::scope(|scope| scope.spawn(examine).join()).ok().flatten().unwrap_or(true)
+}
+
+#[cfg(not(feature = "sqlite"))]
+pub fn sqlite_has_data(_: &Path) -> bool {
+    false
+}
+
 pub async fn status(config: &Config, data_dir: &Path) -> Result<Status, StoreError> {
     let status = match config.storage.main {
         #[cfg(feature = "postgres")]

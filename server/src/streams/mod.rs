@@ -9,6 +9,7 @@ pub mod exchange;
 pub mod listener;
 pub mod memory_socket;
 pub mod proxy_protocol;
+pub mod reserve;
 pub mod sender;
 pub mod socket;
 pub mod websocket;

@@ -37,6 +37,8 @@ words! {
         VcardBytes = "vcard_bytes",
         PrivateBytes = "private_bytes",
         PrivateElements = "private_elements",
+        /// The open-file limit of the process, which has no key.
+        OpenFiles = "open_files",
         // listen.c2s, listen.http
         MaxConnections = "max_connections",
         // auth
@@ -153,7 +155,7 @@ mod tests {
     #[test]
     fn every_bound_is_a_key_of_the_configuration() {
         let reference = reference_toml();
-        for bound in Bound::ALL {
+        for bound in Bound::ALL.iter().filter(|bound| **bound != Bound::OpenFiles) {
             let is_key = |line: &str| line.split(" = ").next() == Some(bound.as_str());
             assert!(reference.lines().any(is_key), "no key is named {bound}");
         }

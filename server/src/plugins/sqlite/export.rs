@@ -40,7 +40,7 @@ impl Export {
         if !options.path.exists() {
             return Err(StoreError::Unavailable(format!("{} is not there", options.path.display())));
         }
-        let lock = open::lock(&options.path)?;
+        let lock = open::lock_for_tool(&options.path)?;
         let mut connection = open::open(options, &named).await?;
         let views = LONG_KEYS.map(|(table, key)| {
             format!("CREATE TEMP VIEW short_{table} AS SELECT * FROM {table} WHERE octet_length({key}) <= {KEY_BYTES};")

@@ -108,6 +108,18 @@ impl Options {
 pub struct Lock(#[expect(dead_code, reason = "dropping it is its use")] File);
 
 pub fn lock(path: &Path) -> Result<Lock, StoreError> {
+    lock_or_advise(path, "stop that one, or give this one another storage.sqlite.path")
+}
+
+/// For a command that cannot run beside a server.
+pub fn lock_for_tool(path: &Path) -> Result<Lock, StoreError> {
+    lock_or_advise(
+        path,
+        "stop that one (`meerkatctl stop`, or its service or container), then run this command again",
+    )
+}
+
+fn lock_or_advise(path: &Path, advice: &str) -> Result<Lock, StoreError> {
     let beside = suffixed(path, ".lock");
     let cannot = |error: std::io::Error| {
         StoreError::Unavailable(format!("{} cannot be made: {error}", beside.display()))
@@ -128,8 +140,7 @@ pub fn lock(path: &Path) -> Result<Lock, StoreError> {
                 _ => "another process".to_owned(),
             };
             return Err(StoreError::Unavailable(format!(
-                "{holder} serves {} already, and a database file serves one server: stop that one, or give \
-                 this one another storage.sqlite.path",
+                "{holder} serves {} already, and a database file serves one server: {advice}",
                 path.display()
             )));
         }

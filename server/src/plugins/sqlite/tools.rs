@@ -1,6 +1,6 @@
 //! What an operator asks of the file without a server. A look at it is possible beside a server.
 
-use sqlx::SqliteConnection;
+use sqlx::{Connection, SqliteConnection};
 
 use super::failure::Named;
 use super::open::{self, Options};
@@ -62,16 +62,30 @@ pub async fn status(options: &Options) -> Result<Status, StoreError> {
     })
 }
 
+/// A server writes secrets and its clock at its first start; these do not count. Sequences outlive their rows, so that the
+/// answer does not change when the last account is deleted.
+pub async fn has_data(options: &Options) -> Result<bool, sqlx::Error> {
+    let mut connection = options.connect_to_read().await?;
+    let tables: i64 =
+        sqlx::query_scalar("SELECT count(*) FROM sqlite_schema").fetch_one(&mut connection).await?;
+    let sql = "SELECT EXISTS (SELECT 1 FROM sqlite_sequence WHERE name <> 'shared_item' AND seq > 0)
+            OR EXISTS (SELECT 1 FROM message)
+            OR EXISTS (SELECT 1 FROM shared_item WHERE collection IN ('domain', 'invite'))";
+    let has_data = tables > 0 && sqlx::query_scalar::<_, bool>(sql).fetch_one(&mut connection).await?;
+    connection.close().await?;
+    Ok(has_data)
+}
+
 pub async fn migrate(options: &Options) -> Result<(), StoreError> {
     let named = Named::new(&options.path, options.watch.clone());
-    let _lock = open::lock(&options.path)?;
+    let _lock = open::lock_for_tool(&options.path)?;
     open::open(options, &named).await.map(|_| ())
 }
 
 /// Finishes the schema of a file that no server has.
 pub async fn finish(options: &Options) -> Result<(), StoreError> {
     let named = Named::new(&options.path, options.watch.clone());
-    let _lock = open::lock(&options.path)?;
+    let _lock = open::lock_for_tool(&options.path)?;
     let mut connection = open::open(options, &named).await?;
     schema::finish(&mut connection, Finish::Now).await.map_err(|error| named.error(&error))
 }
