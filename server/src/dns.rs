@@ -1,5 +1,7 @@
 //! DNS queries: SRV records, addresses, and answers that a trusted resolver has validated.
 
+mod zone;
+
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::time::Duration;
 
@@ -13,6 +15,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 
 use crate::config::Config;
+pub use zone::Zone;
 
 const PATIENCE: Duration = Duration::from_secs(3);
 /// The absence of a name is remembered no longer: a record that was forgotten is soon added.
