@@ -3,15 +3,12 @@
 
 use std::collections::BTreeMap;
 
-use aws_lc_rs::aead::{AES_256_GCM, Aad, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
-use base64::Engine;
-use base64::engine::general_purpose::STANDARD;
 use serde::{Deserialize, Serialize};
-use sha2::{Digest, Sha256};
 use xmpp_core::BareJid;
 
 use crate::config::Secret;
 use crate::router::Router;
+use crate::sealed::Sealed;
 use crate::storage::{Millis, Store, StoreError, Write};
 
 const COLLECTION: &str = "domain";
@@ -37,12 +34,12 @@ pub enum DomainState {
     Removing,
 }
 
-/// A chain in PEM, and its key under AES-256-GCM: the nonce and the sealed PEM, in base64.
+/// A chain and its sealed key, both PEM.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct SealedPair {
     pub chain: String,
-    sealed_key: String,
+    sealed_key: Sealed,
 }
 
 pub async fn read(store: &dyn Store) -> Result<StoredDomains, StoreError> {
@@ -78,20 +75,11 @@ impl SealedPair {
         let chain = sections
             .filter_map(|section| Some(format!("{}\n", &section[section.rfind("-----BEGIN CERTIFICATE")?..])))
             .collect();
-        let nonce = rand::random::<[u8; NONCE_LEN]>();
-        let mut sealed = key.as_bytes().to_vec();
-        cipher(secret)?.seal_in_place_append_tag(Nonce::from(&nonce), Aad::empty(), &mut sealed).ok()?;
-        Some(SealedPair { chain, sealed_key: STANDARD.encode([&nonce[..], &sealed].concat()) })
+        Some(SealedPair { chain, sealed_key: Sealed::new(key.as_bytes(), secret)? })
     }
 
     /// `None`: it was sealed with another secret.
     pub fn key(&self, secret: &Secret) -> Option<Vec<u8>> {
-        let mut bytes = STANDARD.decode(&self.sealed_key).ok()?;
-        let (nonce, sealed) = bytes.split_first_chunk_mut::<NONCE_LEN>()?;
-        Some(cipher(secret)?.open_in_place(Nonce::from(&*nonce), Aad::empty(), sealed).ok()?.to_vec())
+        self.sealed_key.open(secret)
     }
-}
-
-fn cipher(secret: &Secret) -> Option<LessSafeKey> {
-    UnboundKey::new(&AES_256_GCM, &Sha256::digest(secret.reveal())).ok().map(LessSafeKey::new)
 }

@@ -1,6 +1,7 @@
 //! Meerkat, an XMPP server.
 
 pub mod accounts;
+pub mod acme;
 pub mod admin;
 pub mod archive;
 mod atomic_file;
@@ -24,6 +25,7 @@ pub mod http;
 pub mod http_client;
 pub mod invites;
 pub mod job_lease;
+mod key_file;
 pub mod kubernetes;
 pub mod membership;
 pub mod module_registry;
@@ -44,6 +46,7 @@ pub mod retention;
 pub mod router;
 pub mod s2s;
 mod saved_text;
+mod sealed;
 pub mod session;
 pub mod socks5;
 pub mod storage;

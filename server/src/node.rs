@@ -30,6 +30,7 @@ use tokio::sync::watch;
 use tokio::time::Instant;
 
 use crate::accounts::Accounts;
+use crate::acme::{Acme, SealKeys};
 use crate::c2s::C2s;
 use crate::clock::Clock;
 use crate::cold::Cold;
@@ -86,6 +87,7 @@ pub struct Node {
     expiry: Arc<ExpiryClock>,
     http: Arc<Http>,
     pub tls: Arc<Tls>,
+    pub acme: Arc<Acme>,
     pub metrics: Arc<Metrics>,
     pub health: Health,
     monitoring: Monitoring,
@@ -255,6 +257,8 @@ impl Node {
         let tls = Tls::start(&config.tls, &config.general.hosts, data_dir, ticket_key)
             .map(Arc::new)
             .map_err(StartError::Certificates)?;
+        let is_cluster = plan(&config, data_dir).is_ok_and(|plan| plan.part.is_some());
+        let acme = Acme::new(router.clone(), tls.clone(), live.clone(), SealKeys::new(data_dir, is_cluster));
         let admission = match &cache {
             Some(cache) => Admission::new(&config).shared(cache.cache.clone(), &cache.secret),
             None => Admission::new(&config),
@@ -270,7 +274,7 @@ impl Node {
             fake_key,
             closes,
         );
-        let http = Http::new(uploads.clone(), c2s.clone(), live.clone(), metrics.clone());
+        let http = Http::new(uploads.clone(), c2s.clone(), acme.clone(), live.clone(), metrics.clone());
         let trust = Trust::new(config.s2s.ca.as_deref()).map_err(StartError::Authorities)?;
         let s2s =
             S2s::new(router.clone(), tls.clone(), trust, &shared_key::<32>(&store, "s2s.dialback").await?);
@@ -293,6 +297,7 @@ impl Node {
             expiry,
             http,
             tls,
+            acme,
             metrics,
             health,
             monitoring,
@@ -314,6 +319,7 @@ impl Node {
         let _ = node.router.peers.commands.set(Arc::<Node>::downgrade(&node));
         node.follow_failovers(generation);
         node.read_domains().await.map_err(StartError::Store)?;
+        node.acme.load().await.map_err(StartError::Store)?;
         node.c2s.invites.list().await.map_err(StartError::Store)?;
         Ok(node)
     }
@@ -335,6 +341,7 @@ impl Node {
         self.cold.iter().for_each(|cold| self.tend(cold));
         self.events.iter().for_each(Events::start);
         tokio::spawn(self.tls.clone().watch());
+        tokio::spawn(self.clone().order_certificates());
         tokio::spawn(self.directory.clone().recheck_sessions());
         tokio::spawn(self.clone().end_when_out());
         tokio::spawn(self.clone().watch_store());
@@ -425,9 +432,10 @@ impl Node {
 
     /// Looks at what nobody counts.
     fn look(&self) {
-        let expiry = self.tls.certificates().into_iter();
-        let expiry = expiry.map(|status| (status.file.display().to_string(), status.expires));
-        self.metrics.set_certificates(expiry);
+        let certificates = self.tls.certificates().into_iter();
+        let validity =
+            certificates.map(|status| (status.file.display().to_string(), status.begins..status.expires));
+        self.metrics.set_certificates(validity);
         self.metrics.connections.set(self.c2s.admission.connections() as i64);
         let length = |queue, items: usize| self.metrics.queue_length.of(queue).set(items as i64);
         length(Queue::Commits, self.router.waiting_commits());

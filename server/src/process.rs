@@ -49,7 +49,7 @@ pub fn main() -> ExitCode {
     // The one TLS provider; whoever asks for the default gets this one.
     let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
     let environment = config::environment();
-    let file = config::config_file(arguments.config.as_deref(), &environment);
+    let file = config::config_file(arguments.config.as_deref(), arguments.data.as_deref(), &environment);
     let mut config = match config::load(file.as_deref(), &environment) {
         Ok(config) => config,
         Err(problems) => {

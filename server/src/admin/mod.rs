@@ -7,6 +7,7 @@
 
 pub mod account;
 mod ad_hoc;
+pub mod certificate;
 pub mod cluster;
 pub mod cold;
 mod connection;
@@ -99,6 +100,9 @@ pub enum Command {
     /// Served domains: add, remove, enable, disable, details, list
     #[command(subcommand)]
     Domain(domain::DomainCommand),
+    /// TLS certificates: list, renew
+    #[command(subcommand)]
+    Certificate(certificate::CertificateCommand),
     /// The event stream: status
     #[command(subcommand)]
     Events(events::EventsCommand),
@@ -185,6 +189,7 @@ impl Command {
             Command::Upload(command) => command.run(admin, output).await,
             Command::S2s(command) => command.run(admin, output).await,
             Command::Domain(command) => command.run(admin, output).await,
+            Command::Certificate(command) => command.run(admin, output).await,
             Command::Events(command) => command.run(admin).await,
             Command::Cluster(command) => command.run(admin, output).await,
             Command::Mnesia(command) => command.run(admin).await,

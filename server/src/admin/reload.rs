@@ -19,7 +19,8 @@ impl Admin {
 
     fn reload_now(&self) -> Result<Reloaded, Problems> {
         let environment = config::environment();
-        let file = config::config_file(self.config_option.as_deref(), &environment);
+        let file =
+            config::config_file(self.config_option.as_deref(), self.data_option.as_deref(), &environment);
         let mut new = config::load(file.as_deref(), &environment).inspect_err(|problems| {
             for problem in &problems.0 {
                 tracing::error!("the configuration is not reloaded: {problem}");

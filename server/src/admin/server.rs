@@ -1,12 +1,13 @@
 //! `meerkatctl server ...`, and `status`, `version` and `stop`, which need no category.
 
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
 use super::protocol::{Code, Refusal};
 use super::{Admin, Answer, done};
-use crate::config::LogLevel;
+use crate::config::{self, LogLevel};
 use crate::doctor;
 use crate::membership::ClusterReport;
 use crate::storage::Finish;
@@ -31,6 +32,8 @@ pub enum ServerCommand {
     FinishUpgrade {},
     /// Write into an SQLite database what is still noted in memory, as before a snapshot of its disk
     Flush {},
+    /// Stop gracefully, and start again in the same process with the current configuration
+    Restart {},
     /// Stop gracefully: end each stream, write out what is due
     Stop {},
 }
@@ -57,6 +60,9 @@ pub struct Status {
     pub uptime: u64,
     pub hosts: Vec<String>,
     pub data_dir: String,
+    /// The file that a restart would read; it need not exist.
+    #[serde(default)]
+    pub config_file: Option<String>,
     pub clients: Vec<Listener>,
     #[serde(default)]
     pub http: Vec<Listener>,
@@ -137,6 +143,14 @@ impl ServerCommand {
                 flushed.map_err(|error| Refusal::new(Code::Unavailable, error.to_string()))?;
                 done("Everything is in the database")
             }
+            ServerCommand::Restart {} => {
+                let file = config_file(admin);
+                let loaded =
+                    config::load(Some(file.as_path()).filter(|file| file.exists()), &config::environment());
+                loaded.map_err(|problems| Refusal::new(Code::BadConfiguration, problems.to_string()))?;
+                admin.node.begin_anew_when_stopped();
+                done("The server restarts")
+            }
             // The connection asks the node to stop once this is said.
             ServerCommand::Stop {} => done("The server stops"),
         }
@@ -160,6 +174,7 @@ fn status(admin: &Admin) -> Status {
         uptime: node.started.elapsed().as_secs(),
         hosts: node.config().general.hosts.iter().map(|host| host.as_str().to_owned()).collect(),
         data_dir: data_dir.display().to_string(),
+        config_file: Some(config_file(admin).display().to_string()),
         clients: clients
             .map(|(address, tls)| Listener { address: address.to_string(), tls: tls.to_string() })
             .collect(),
@@ -179,6 +194,13 @@ fn status(admin: &Admin) -> Status {
         conditions: node.health.report().lines().map(str::to_owned).collect(),
         cluster: Some(node.membership.here()),
     }
+}
+
+fn config_file(admin: &Admin) -> PathBuf {
+    let (data, environment) = (admin.data_option.as_deref(), config::environment());
+    let file = config::config_file(admin.config_option.as_deref(), data, &environment);
+    let file = file.unwrap_or_else(|| config::generated_config_file(data, &environment));
+    std::path::absolute(&file).unwrap_or(file)
 }
 
 /// Levels in the words of MongooseIM's tool, which scripts compare.

@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 use super::SOCKET_NAME;
 use crate::config::{self, Config, HttpTls, TlsMode};
 use crate::node::{Listening, Node};
+use crate::tls::Source;
 
 /// The lines, each with its line break.
 pub fn welcome(node: &Node, listening: &Listening, socket: &Path) -> String {
@@ -43,8 +44,13 @@ pub fn welcome(node: &Node, listening: &Listening, socket: &Path) -> String {
     for address in &listening.metrics {
         let _ = writeln!(text, "  metrics   http://{}/metrics, /healthz, /readyz", reached(address));
     }
-    if let Some(own) = node.tls.certificates().into_iter().find(|certificate| certificate.self_signed) {
+    if let Some(own) =
+        node.tls.certificates().into_iter().find(|certificate| certificate.source == Source::SelfSigned)
+    {
         let _ = writeln!(text, "  TLS       {}, signed by the server itself", absolute(&own.file).display());
+    }
+    if config.tls.acme.enabled {
+        let _ = writeln!(text, "  ACME      {} (`meerkatctl certificate list`)", config.tls.acme.directory);
     }
     let _ = writeln!(text, "  data      {}", absolute(&node.data_dir).display());
     let _ = writeln!(text, "  store     {}", config.storage.describe_main(&node.data_dir));
@@ -141,7 +147,7 @@ impl Tool {
             .filter(|(name, _)| !name.to_string_lossy().starts_with("MEERKAT"))
             .cloned()
             .collect();
-        let file = config::config_file(None, &others);
+        let file = config::config_file(None, None, &others);
         let config = config::load(file.as_deref(), &others).unwrap_or_else(|_| Config::default());
         let found = config::data_dir(None, &others, &config).join(SOCKET_NAME);
         if found == socket && (self.only_here || socket.is_absolute()) {

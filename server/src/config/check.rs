@@ -1,5 +1,6 @@
 //! What no single key can know: whether the keys go together.
 
+mod acme;
 mod clients;
 mod s3;
 
@@ -20,6 +21,7 @@ pub(super) fn check(config: &Config, tree: &Node) -> Vec<Problem> {
     check.hosts(config);
     check.remotes(config);
     check.ports(config);
+    check.acme(config);
     check.auth(config);
     check.clients(config);
     check.limits(config);

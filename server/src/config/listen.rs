@@ -107,6 +107,8 @@ settings! {
         /// "direct" (TLS from the first byte, with the certificates of the clients' ports) or "none". While one port
         /// has TLS, no URL leads to one without.
         restart tls: HttpTls = HttpTls::None;
+        /// Serve only ACME challenges, and redirect all other requests to HTTPS. Use it for port 80.
+        restart redirect: bool = false;
         /// Addresses or networks of proxies whose headers X-Forwarded-For, X-Forwarded-Proto and Forwarded are believed.
         /// Else all behind a proxy have its address, and the wrong passwords of a few shut them all out.
         restart trusted_proxies: Vec<Network> = vec![];

@@ -16,11 +16,22 @@ const DATA_FOLDER_HERE: &str = "./meerkat-data";
 /// The configuration file, from `--config`, MEERKAT_CONFIG, or where it usually is. `None`: there is none,
 /// and the defaults hold. A file that was named is returned whether or not it exists: that it does not is an
 /// error then.
-pub fn config_file(option: Option<&Path>, environment: &[(OsString, OsString)]) -> Option<PathBuf> {
+pub fn config_file(
+    option: Option<&Path>,
+    data_option: Option<&Path>,
+    environment: &[(OsString, OsString)],
+) -> Option<PathBuf> {
+    let generated = || Some(generated_config_file(data_option, environment)).filter(|file| file.exists());
     option
         .map(Path::to_owned)
         .or_else(|| variable(environment, CONFIG_VARIABLE))
         .or_else(|| CONFIG_FILES.iter().map(PathBuf::from).find(|file| file.exists()))
+        .or_else(generated)
+}
+
+/// Where `meerkatctl setup` writes when there is no other file. In a container only the data directory is persistent.
+pub fn generated_config_file(data_option: Option<&Path>, environment: &[(OsString, OsString)]) -> PathBuf {
+    data_dir(data_option, environment, &Config::default()).join("meerkat.toml")
 }
 
 /// The data folder, from `--data`, MEERKAT_DATA, `general.data_dir`, or where it can be. It may not exist
@@ -68,8 +79,8 @@ mod tests {
     #[test]
     fn the_file_that_was_named_goes_before_the_variable() {
         let environment = environment(&[("MEERKAT_CONFIG", "/b.toml")]);
-        assert_eq!(config_file(Some(Path::new("/a.toml")), &environment), Some("/a.toml".into()));
-        assert_eq!(config_file(None, &environment), Some("/b.toml".into()));
+        assert_eq!(config_file(Some(Path::new("/a.toml")), None, &environment), Some("/a.toml".into()));
+        assert_eq!(config_file(None, None, &environment), Some("/b.toml".into()));
     }
 
     #[test]

@@ -6,6 +6,7 @@
 
 #[macro_use]
 mod schema;
+mod acme;
 mod changes;
 mod check;
 mod cluster;
@@ -44,6 +45,7 @@ pub(crate) mod words;
 use std::ffi::OsString;
 use std::path::Path;
 
+pub use acme::*;
 pub use changes::{Change, diff, reloaded};
 pub use cluster::*;
 pub use cold::*;
@@ -54,7 +56,7 @@ pub use events::*;
 pub use files::{UnreadableFile, unreadable_files};
 pub use limits::Limits;
 pub use listen::*;
-pub use locate::{config_file, data_dir, usual_data_dirs};
+pub use locate::{config_file, data_dir, generated_config_file, usual_data_dirs};
 pub use login::*;
 pub use modules::*;
 pub use muc::*;

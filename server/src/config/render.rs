@@ -23,7 +23,8 @@ pub fn reference_toml() -> String {
 const REFERENCE_HEAD: &str = "\
 # Meerkat's configuration: every key, with its default. A server without any file behaves as this one says.
 #
-# Looked for at `--config FILE`, MEERKAT_CONFIG, /member/meerkat.toml, /etc/meerkat/meerkat.toml.
+# Looked for at `--config FILE`, MEERKAT_CONFIG, /member/meerkat.toml, /etc/meerkat/meerkat.toml, and last
+# meerkat.toml in the data directory, where `meerkatctl setup` writes in a container.
 # `meerkat --check` says what is wrong with it, and prints what results. An environment variable goes before
 # the file: MEERKAT__STORAGE__SQLITE__PATH is storage.sqlite.path, MEERKAT__STORAGE__SQLITE__PATH_FILE names a
 # file to read it from, MEERKAT__LISTEN__C2S__0__PORT is the port of the first entry of listen.c2s.

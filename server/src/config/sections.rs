@@ -5,8 +5,9 @@ use std::path::PathBuf;
 
 use super::words::words;
 use super::{
-    Cluster, Component, DirectoryKind, Domain, Fast, Guests, HttpDirectory, JwtDirectory, LdapDirectory,
-    Limit, Limits, Listen, LogFilter, Modules, OutboxSettings, S2s, Secret, Storage, Tables, Tracing, Uri,
+    Acme, Cluster, Component, DirectoryKind, Domain, Fast, Guests, HttpDirectory, JwtDirectory,
+    LdapDirectory, Limit, Limits, Listen, LogFilter, Modules, OutboxSettings, S2s, Secret, Storage, Tables,
+    Tracing, Uri,
 };
 
 settings! {
@@ -150,12 +151,15 @@ settings! {
         restart session_tickets: bool = true;
         /// How often certificate files are looked at for a change.
         now watch_seconds: u32 = 10, in 1..=86_400;
-        /// The secret that encrypts, in the database, the private keys of `meerkatctl domain add`; the same on all nodes.
+        /// The secret that encrypts, in the database, the private keys of ACME and of `meerkatctl domain add`. It must be
+        /// the same on all nodes. For ACME, a single server generates one.
         now seal_key: Option<Secret> = None, like "\"a long random text\"";
         /// Certificates, chosen by SNI and by the stream's `to`; of several for one host (RSA and ECDSA,
         /// say) a client gets the first that it can use. Without one the server signs one itself on its
         /// first start. A changed file is taken up without a restart, a pair that does not fit is refused.
         now certificates: Tables<Certificate> = Tables::default();
+        /// Automatic certificates (ACME, RFC 8555) for the domains that no entry of `tls.certificates` covers (docs/tls.md).
+        section acme: Acme = Acme::default();
     }
 }
 

@@ -9,7 +9,7 @@ use crate::config::{self, Config};
 /// data folder that has one.
 pub fn socket() -> PathBuf {
     let environment = config::environment();
-    let file = config::config_file(None, &environment);
+    let file = config::config_file(None, None, &environment);
     // A configuration that this user may not read, or with faults: the server knows it better.
     let config = config::load(file.as_deref(), &environment).unwrap_or_else(|_| Config::default());
     let socket = config::data_dir(None, &environment, &config).join(SOCKET_NAME);

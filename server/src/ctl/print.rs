@@ -15,6 +15,7 @@ use serde_json::Value;
 use super::terminal::escape;
 use crate::admin::Command;
 use crate::admin::account::AccountCommand;
+use crate::admin::certificate::CertificateReport;
 use crate::admin::cluster::{ClusterCommand, MnesiaCommand};
 use crate::admin::cold::{ColdCommand, LookedAt};
 use crate::admin::domain::DomainCommand;
@@ -47,6 +48,7 @@ pub fn item(out: &mut impl Write, command: &Command, item: &Value) -> io::Result
         Command::Pubsub(_) => pubsub::line(item),
         Command::Report(_) => reports::line(item),
         Command::Domain(_) => typed(item, federation::domain),
+        Command::Certificate(_) => typed(item, |report: CertificateReport| report.text()),
         _ => text(item),
     };
     writeln!(out, "{}", escape(&line))

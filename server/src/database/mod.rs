@@ -239,6 +239,11 @@ impl Place {
         self.config.as_deref()
     }
 
+    /// What `--data` said.
+    pub fn data_option(&self) -> Option<&Path> {
+        self.data.as_deref()
+    }
+
     /// The data folder that a server with this configuration would have.
     pub fn data_dir(&self, config: &Config) -> PathBuf {
         config::data_dir(self.data.as_deref(), &config::environment(), config)
@@ -249,7 +254,7 @@ impl Place {
         let named = self.config.is_some() || self.data.is_some();
         let environment = config::environment();
         let config = || {
-            let file = config::config_file(self.config.as_deref(), &environment);
+            let file = config::config_file(self.config.as_deref(), self.data.as_deref(), &environment);
             config::load(file.as_deref(), &environment).unwrap_or_default()
         };
         named.then(|| self.data_dir(&config()).join(SOCKET_NAME))
@@ -257,7 +262,7 @@ impl Place {
 
     fn read(&self) -> Result<(Config, PathBuf), String> {
         let environment = config::environment();
-        let file = config::config_file(self.config.as_deref(), &environment);
+        let file = config::config_file(self.config.as_deref(), self.data.as_deref(), &environment);
         let mut config =
             config::load(file.as_deref(), &environment).map_err(|problems| problems.to_string())?;
         let data_dir = config::data_dir(self.data.as_deref(), &environment, &config);

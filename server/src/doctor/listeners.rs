@@ -34,6 +34,10 @@ async fn of_server(config: &Config, listening: &Listening) -> Vec<Finding> {
     findings.extend(super::s2s::examine(config, listening).await);
     for (index, (address, tls)) in listening.http.iter().enumerate() {
         let key = format!("listen.http[{index}]");
+        if config.listen.http.get(index).is_some_and(|listener| listener.redirect) {
+            findings.push(found(format!("http {address}"), &key, redirect(own(*address), host)).await);
+            continue;
+        }
         findings.push(found(format!("http {address}"), &key, http(own(*address), *tls, host)).await);
     }
     for (index, address) in listening.metrics.iter().enumerate() {
@@ -94,6 +98,12 @@ fn version(stream: &tokio_rustls::client::TlsStream<tokio::net::TcpStream>) -> S
         .unwrap_or("TLS")
         .replace('v', " ")
         .replace('_', ".")
+}
+
+async fn redirect(address: SocketAddr, host: &str) -> io::Result<String> {
+    let request = format!("GET / HTTP/1.1\r\nHost: {}\r\nConnection: close\r\n\r\n", crate::tls::ascii(host));
+    talk::ask(&mut talk::connect(address).await?, &request, "HTTP/1.1 307").await?;
+    Ok("HTTP, redirects to HTTPS".to_owned())
 }
 
 /// Host-meta (XEP-0156).

@@ -4,6 +4,7 @@
 //! A server that runs examines itself, with its own limits and its own ports; where none runs, the tool does it from the
 //! configuration that a server would read. Stores and services are examined by their plugins (`plugins::examine`).
 
+mod acme;
 mod administrator;
 mod authentication;
 mod cluster;
@@ -114,6 +115,7 @@ async fn examine(subject: &Subject<'_>) -> Vec<Finding> {
     let mut findings = credentials::examine(config);
     findings.extend(names);
     findings.extend(tls::examine(&config.tls, &configured.general.hosts, data_dir, now));
+    findings.extend(acme::examine(config, *node).await);
     findings.extend(ports);
     findings.extend(features);
     findings.extend(admins);
@@ -155,9 +157,12 @@ impl Report {
 }
 
 /// The configuration as a server here would read it.
-fn read(option: Option<&Path>) -> (Option<PathBuf>, Result<Config, config::Problems>) {
+fn read(
+    option: Option<&Path>,
+    data_option: Option<&Path>,
+) -> (Option<PathBuf>, Result<Config, config::Problems>) {
     let environment = config::environment();
-    let file = config::config_file(option, &environment);
+    let file = config::config_file(option, data_option, &environment);
     let config = config::load(file.as_deref(), &environment);
     (file, config)
 }

@@ -11,7 +11,7 @@ const CHECK: &str = "configuration";
 
 /// The file as it is now, beside what the server runs with; both options are those that it was started with.
 pub fn of_server(running: &Config, option: Option<&Path>, data_option: Option<&Path>) -> Vec<Finding> {
-    let (file, config) = read(option);
+    let (file, config) = read(option, data_option);
     let name = name(file.as_deref());
     let mut now = match config {
         Ok(config) => config,
@@ -34,7 +34,7 @@ pub fn of_server(running: &Config, option: Option<&Path>, data_option: Option<&P
 
 /// The file that a server would read.
 pub fn of_file(place: &Place) -> (Option<Config>, Vec<Finding>) {
-    let (file, config) = read(place.config_option());
+    let (file, config) = read(place.config_option(), place.data_option());
     match config {
         Ok(config) => {
             let seen = format!(

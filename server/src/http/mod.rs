@@ -6,6 +6,7 @@
 //!
 //! What `/metrics` and health checks ask is another port's (`telemetry/http.rs`).
 
+mod acme;
 mod answer;
 mod bosh;
 mod caller;
@@ -34,6 +35,7 @@ use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::sync::watch;
 use tokio_rustls::server::TlsStream;
 
+use crate::acme::Acme;
 use crate::c2s::{C2s, WebPeer};
 use crate::config::{Config, HttpListener, HttpTls};
 use crate::streams::admission::Admission;
@@ -59,12 +61,15 @@ pub struct Http {
     admission: Admission,
     metrics: Arc<Metrics>,
     router: Router,
+    /// For listeners with `redirect`.
+    redirecting_router: Router,
     /// The server ends: what is still going on then is cut off.
     cut: watch::Sender<bool>,
 }
 
 /// The things that requests are answered from.
 struct Site {
+    acme: Arc<Acme>,
     c2s: Arc<C2s>,
     uploads: Arc<Uploads>,
     config: Arc<ArcSwap<Config>>,
@@ -74,6 +79,7 @@ impl Http {
     pub fn new(
         uploads: Arc<Uploads>,
         c2s: Arc<C2s>,
+        acme: Arc<Acme>,
         live: Arc<ArcSwap<Config>>,
         metrics: Arc<Metrics>,
     ) -> Arc<Http> {
@@ -88,14 +94,15 @@ impl Http {
                 router = router.route(&format!("{path}/"), handler.clone()).route(path, handler);
             }
         }
-        let router =
-            router.with_state(Arc::new(Site { c2s: c2s.clone(), uploads: uploads.clone(), config: live }));
+        let site = Arc::new(Site { acme, c2s: c2s.clone(), uploads: uploads.clone(), config: live });
+        let router = router.merge(acme::router()).with_state(site.clone());
+        let redirecting_router = acme::redirecting_router().with_state(site);
         let router = match config.modules.upload.enabled {
             true => router.merge(upload::router(uploads)),
             false => router,
         };
         let (cut, _) = watch::channel(false);
-        Arc::new(Http { c2s, admission: Admission::new(config), metrics, router, cut })
+        Arc::new(Http { c2s, admission: Admission::new(config), metrics, router, redirecting_router, cut })
     }
 
     pub fn reload(&self, config: &Config) {
@@ -157,7 +164,8 @@ impl Http {
         socket: fn(S) -> Socket,
         mut stopping: watch::Receiver<bool>,
     ) -> hyper::Result<()> {
-        let (routes, asker) = (TowerToHyperService::new(self.router.clone()), caller.clone());
+        let router = if caller.listener.redirect { &self.redirecting_router } else { &self.router };
+        let (routes, asker) = (TowerToHyperService::new(router.clone()), caller.clone());
         let service = service_fn(move |mut request: Request<Incoming>| {
             request.extensions_mut().insert(asker.clone());
             routes.call(request)

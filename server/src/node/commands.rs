@@ -22,6 +22,7 @@ impl CommandHandler for Node {
                 NodeCommand::CloseStreams(domain) => json!(self.s2s.close(&domain).await),
                 NodeCommand::ReadDomains => json!(self.read_domains().await.is_ok()),
                 NodeCommand::ReadInvites => json!(self.c2s.invites.list().await.is_ok()),
+                NodeCommand::ReadCertificates => json!(self.acme.load().await.is_ok()),
                 NodeCommand::BoshRequest { from, number, body, is_encrypted } => {
                     self.c2s.handle_relayed_request(NodeId(from), number, &body, is_encrypted);
                     json!(true)

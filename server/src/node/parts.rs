@@ -1,7 +1,5 @@
 //! What a node is built of, each from the configuration.
 
-use std::io::{self, Write};
-use std::os::unix::fs::OpenOptionsExt;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
@@ -17,12 +15,13 @@ use crate::devices::Devices;
 use crate::directory::{Directory, external};
 use crate::events::{self, Events};
 use crate::expiry::ExpiryClock;
+use crate::key_file;
 use crate::membership::{self, OpenError};
 use crate::passwords::Passwords;
 use crate::plugins;
 use crate::push::Push;
 use crate::push::gateway::{Gateway, webpush};
-use crate::random::{random_bytes, random_id};
+use crate::random::random_bytes;
 use crate::router::{Domain, Domains, Router, Save, StanzaIds};
 use crate::storage::{Cache, Store, StoreError};
 use crate::telemetry::metrics::Metrics;
@@ -171,24 +170,13 @@ pub(super) async fn devices(
                 );
             }
             let file = data_dir.join("fast.key");
-            key_file(&file).map_err(|error| {
+            key_file::read_or_create(&file).map_err(|error| {
                 StartError::Setting(format!("{}: {error}; or set auth.fast.key", file.display()))
             })?
         }
     };
     let stored = shared_key::<32>(&router.store, "auth.devices").await?;
     Ok(Arc::new(Devices::new(router, directory.clone(), live.clone(), &stored, outer.as_bytes())))
-}
-
-/// It is made where it is not there, or a crash has left it empty.
-fn key_file(file: &Path) -> io::Result<String> {
-    let mut opened = std::fs::File::options().read(true).append(true).create(true).mode(0o600).open(file)?;
-    let mut key = io::read_to_string(&opened)?.trim().to_owned();
-    if key.is_empty() {
-        key = random_id() + &random_id();
-        opened.write_all(key.as_bytes())?;
-    }
-    Ok(key)
 }
 
 pub(super) async fn push(router: &Router, live: &Arc<ArcSwap<Config>>) -> Result<Arc<Push>, StartError> {

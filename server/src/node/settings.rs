@@ -128,6 +128,7 @@ impl Node {
         self.router.tracer.reload(&config.tracing);
         // Before the streams ask the modules for their features.
         self.config.store(config.clone());
+        self.acme.settings_changed();
         self.http.reload(&config);
         self.components.admission.reload(&config);
         self.proxy.admission.reload(&config);

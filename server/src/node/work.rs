@@ -37,6 +37,13 @@ impl Node {
         tokio::spawn(work);
     }
 
+    pub(super) async fn order_certificates(self: Arc<Self>) {
+        tokio::select! {
+            () = self.until_asked_to_stop() => {}
+            () = self.acme.clone().run(self.turn(Job::Certificates)) => {}
+        }
+    }
+
     /// Ends the time in which servers of an earlier release may come back, once none was there for long enough
     /// (docs/upgrade.md). Of several nodes whoever looks first does it.
     pub(super) async fn finish_upgrade(self: Arc<Self>) {

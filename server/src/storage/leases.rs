@@ -27,10 +27,13 @@ pub enum Job {
     Expiry,
     /// Moves old months of the archive elsewhere.
     Cold,
+    /// Orders and renews certificates by ACME.
+    Certificates,
 }
 
 impl Job {
-    pub const ALL: [Job; 5] = [Job::Partitions, Job::Retention, Job::Outbox, Job::Expiry, Job::Cold];
+    pub const ALL: [Job; 6] =
+        [Job::Partitions, Job::Retention, Job::Outbox, Job::Expiry, Job::Cold, Job::Certificates];
 
     /// As stores and operators know it.
     pub fn name(self) -> &'static str {
@@ -40,6 +43,7 @@ impl Job {
             Job::Outbox => "outbox",
             Job::Expiry => "expiry",
             Job::Cold => "cold",
+            Job::Certificates => "certificates",
         }
     }
 }

@@ -15,7 +15,10 @@ const NAMED_VALUES: usize = 8;
 
 /// What begins so is told under this heading; the rest under the last.
 const HEADINGS: [(&str, &[&str]); 6] = [
-    ("The process", &["process_", "meerkat_build_", "meerkat_certificate_", "meerkat_spans_"]),
+    (
+        "The process",
+        &["process_", "meerkat_build_", "meerkat_certificate_", "meerkat_acme_", "meerkat_spans_"],
+    ),
     ("The cluster", &["meerkat_cluster_"]),
     ("The event stream", &["meerkat_events_", "meerkat_outbox_"]),
     (
@@ -73,7 +76,7 @@ fn tables() -> String {
 /// Metrics of a server that uses every plugin.
 fn everything() -> Arc<Metrics> {
     let metrics = Arc::new(Metrics::default());
-    metrics.set_certificates([("/tls.crt".to_owned(), 1_800_000_000)]);
+    metrics.set_certificates([("/tls.crt".to_owned(), 1_792_224_000..1_800_000_000)]);
     Operation::ALL.iter().for_each(|operation| metrics.operated(*operation, Duration::ZERO, true));
     Plugin::ALL.iter().for_each(|plugin| metrics.pooled(*plugin, Pooled::InUse, 0));
     metrics

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::fmt;
+use std::ops::Range;
 use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
@@ -76,8 +77,10 @@ pub struct Metrics {
     pub push: PushMetrics,
     pub spans_exported: Counter,
     pub spans_lost: Counter,
-    /// When each certificate expires, in seconds since 1970, by its file.
-    certificate_expiry: Mutex<BTreeMap<String, i64>>,
+    /// The most consecutive failed ACME orders of any domain.
+    pub acme_failures: Gauge,
+    /// The validity of each certificate, in seconds since 1970, by its file.
+    certificates: Mutex<BTreeMap<String, Range<i64>>>,
     started: SystemTime,
 }
 
@@ -117,7 +120,8 @@ impl Default for Metrics {
             push: PushMetrics::default(),
             spans_exported: Counter::default(),
             spans_lost: Counter::default(),
-            certificate_expiry: Mutex::default(),
+            acme_failures: Gauge::default(),
+            certificates: Mutex::default(),
             started: SystemTime::now(),
         }
     }
@@ -194,9 +198,9 @@ impl Metrics {
         self.stanza_errors.of(condition).add(1);
     }
 
-    /// The certificates that are in use now, each with the end of its validity in seconds since 1970.
-    pub fn set_certificates(&self, expiry: impl IntoIterator<Item = (String, i64)>) {
-        *self.certificate_expiry.lock() = expiry.into_iter().collect();
+    /// The certificates that are in use now, each with its validity in seconds since 1970.
+    pub fn set_certificates(&self, validity: impl IntoIterator<Item = (String, Range<i64>)>) {
+        *self.certificates.lock() = validity.into_iter().collect();
     }
 
     /// All metrics in OpenMetrics' text form.
@@ -371,10 +375,21 @@ impl Metrics {
         let help = "When each certificate expires, in seconds since 1970.";
         let name = "meerkat_certificate_expiry_timestamp";
         let mut family = page.family(name, help, Some(&Unit::Seconds), MetricType::Gauge)?;
-        for (certificate, expiry) in self.certificate_expiry.lock().iter() {
-            family.encode_family(&[("certificate", certificate.as_str())])?.encode_gauge(expiry)?;
+        let certificates = self.certificates.lock();
+        for (certificate, validity) in certificates.iter() {
+            family.encode_family(&[("certificate", certificate.as_str())])?.encode_gauge(&validity.end)?;
         }
-        Ok(())
+
+        let help = "The length of each certificate's validity period.";
+        let mut family =
+            page.family("meerkat_certificate_lifetime", help, Some(&Unit::Seconds), MetricType::Gauge)?;
+        for (certificate, validity) in certificates.iter() {
+            let lifetime = validity.end - validity.start;
+            family.encode_family(&[("certificate", certificate.as_str())])?.encode_gauge(&lifetime)?;
+        }
+
+        let help = "Consecutive failed ACME orders, of the domain that has the most.";
+        page.gauge("meerkat_acme_failures", help, None, self.acme_failures.value())
     }
 
     /// The names that every Prometheus client library uses.
@@ -418,7 +433,7 @@ mod tests {
         metrics.committed(64, Duration::from_millis(3));
         metrics.failed(&StoreError::Full("disk".into()));
         metrics.stanza_error(Condition::ServiceUnavailable);
-        metrics.set_certificates([("/a \"b\".pem".to_owned(), 1_800_000_000)]);
+        metrics.set_certificates([("/a \"b\".pem".to_owned(), 1_792_224_000..1_800_000_000)]);
         let text = metrics.exposition();
         let expected = [
             "meerkat_stanzas_received_total{kind=\"presence\"} 2",

@@ -13,6 +13,7 @@ use x509_parser::prelude::X509Certificate;
 use x509_parser::signature_algorithm::SignatureAlgorithm;
 use x509_parser::x509::AlgorithmIdentifier;
 
+use super::choice::ascii;
 use super::error::{CertificateError, CertificateFault};
 use super::pem;
 
@@ -33,6 +34,15 @@ pub struct Certificate {
     pub fingerprint: [u8; 32],
     /// What `tls-server-end-point` binds to. `None` where RFC 5929 section 4.1 leaves it undefined.
     pub end_point: Option<Vec<u8>>,
+}
+
+impl Certificate {
+    /// Whether it has the host's name. A wildcard stands for one label (RFC 6125 section 6.4.3).
+    pub fn covers(&self, host: &str) -> bool {
+        let host = ascii(host);
+        let parent = host.split_once('.').map(|(_, parent)| parent);
+        self.names.iter().any(|name| *name == host || parent.is_some() && name.strip_prefix("*.") == parent)
+    }
 }
 
 /// Where a pair is, and which table of the configuration names it.
@@ -89,7 +99,7 @@ impl PairFiles {
         Ok(Certificate { file, certified: Arc::new(certified), names, valid, fingerprint, end_point })
     }
 
-    fn certificate_error(&self, fault: CertificateFault) -> CertificateError {
+    pub fn certificate_error(&self, fault: CertificateFault) -> CertificateError {
         CertificateError { key: format!("{}.certificate", self.table), file: self.certificate.clone(), fault }
     }
 

@@ -50,6 +50,8 @@ pub enum CertificateFault {
     BadKey(String),
     /// A good key, but of another certificate.
     OtherKey { certificate: PathBuf },
+    /// It would replace the only certificate of this served domain, and has only these names.
+    DropsDomain { domain: String, names: Vec<String> },
     /// No certificate can be signed for the served domains.
     NotSigned(String),
 }
@@ -79,6 +81,9 @@ impl fmt::Display for CertificateFault {
             BadKey(reason) => write!(f, "holds a private key that cannot be used: {reason}"),
             OtherKey { certificate } => {
                 write!(f, "holds a key that does not belong to the certificate in {}", certificate.display())
+            }
+            DropsDomain { domain, names } => {
+                write!(f, "is for {}, and would leave {domain} without a certificate", names.join(", "))
             }
             NotSigned(reason) => write!(f, "cannot be made: {reason}"),
         }

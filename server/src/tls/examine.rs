@@ -10,14 +10,15 @@ use rustls::pki_types::{ServerName, UnixTime};
 use rustls::server::ParsedCertificate;
 
 use super::certificate::{Certificate, PairFiles};
-use super::choice::ascii;
+use super::choice::{ascii, is_public_name};
 use super::{pem, self_signed};
 use crate::config::{self, Domain};
 use crate::storage::Finding;
 
 const DAY_SECONDS: i64 = 86_400;
-/// Who renews certificates by a program does it well before.
+/// A certificate is overdue for renewal in its last days, or in the last fifth of a shorter lifetime.
 const SOON_DAYS: i64 = 14;
+const SOON_SHARE: i64 = 5;
 
 /// `now` since 1970.
 pub fn examine(settings: &config::Tls, hosts: &[Domain], data_dir: &Path, now: Duration) -> Vec<Finding> {
@@ -32,8 +33,10 @@ pub fn examine(settings: &config::Tls, hosts: &[Domain], data_dir: &Path, now: D
             table: format!("tls.certificates[{index}]"),
         })
         .collect();
+    // The running server reports on the certificates that it orders.
+    let is_ordered = |host: &Domain| settings.acme.enabled && is_public_name(host);
     if configured.is_empty() {
-        return vec![own(data_dir, now, &provider)];
+        return (!hosts.iter().all(is_ordered)).then(|| own(data_dir, now, &provider)).into_iter().collect();
     }
     let mut findings = Vec::new();
     let mut certificates = Vec::new();
@@ -52,6 +55,9 @@ pub fn examine(settings: &config::Tls, hosts: &[Domain], data_dir: &Path, now: D
     }
     let roots = system_roots();
     for host in hosts {
+        if is_ordered(host) && !certificates.iter().any(|certificate| is_for(certificate, host)) {
+            continue;
+        }
         findings.push(names(host, &certificates));
         findings.extend(chain(host, &certificates, &roots, now, &provider));
     }
@@ -61,7 +67,7 @@ pub fn examine(settings: &config::Tls, hosts: &[Domain], data_dir: &Path, now: D
 /// None is configured: the server signs one itself.
 fn own(data_dir: &Path, now: Duration, provider: &CryptoProvider) -> Finding {
     let files = self_signed::files(data_dir);
-    let advice = "clients refuse it, or ask their users: get one from an authority, and name it under [[tls.certificates]]";
+    let advice = "clients refuse it, or ask their users: enable [tls.acme], or name one from a CA under [[tls.certificates]] (docs/tls.md)";
     let seen = if files.certificate.exists() {
         match files.load(provider) {
             Ok(certificate) => format!(
@@ -95,11 +101,12 @@ fn dates(certificate: &Certificate, now: Duration) -> Finding {
             advice,
         );
     }
+    let lifetime = certificate.valid.1 - certificate.valid.0;
     match days_left(certificate, now) {
         gone if gone < 0 => {
             Finding::failed("certificate", format!("{file} ({names}) has expired {} days ago", -gone), advice)
         }
-        few if few < SOON_DAYS => {
+        few if few < SOON_DAYS && certificate.valid.1 - seconds < lifetime / SOON_SHARE => {
             Finding::warning("certificate", format!("{file} ({names}) expires in {few} days"), advice)
         }
         days => Finding::ok("certificate", format!("{file} ({names}): its key fits, {days} days left")),

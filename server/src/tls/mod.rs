@@ -28,7 +28,7 @@ use tokio::sync::Notify;
 
 pub use accept::Accepted;
 pub use any_certificate::AnyCertificate;
-pub use choice::ascii;
+pub use choice::{ascii, is_public_name};
 pub use error::{AcceptError, CertificateError, CertificateFault};
 pub use examine::{examine, system_roots};
 pub use trust::{Distrust, PeerCertificate, Trust, is_pinned, read_roots};
@@ -59,11 +59,21 @@ pub struct CertificateStatus {
     /// The names that it is for.
     pub names: Vec<String>,
     /// Seconds since 1970.
+    pub begins: i64,
     pub expires: i64,
-    pub self_signed: bool,
+    pub source: Source,
 }
 
-/// The certificate of a domain that was added at run time.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Source {
+    File,
+    SelfSigned,
+    /// From `domain add`.
+    Database,
+    Acme,
+}
+
+/// A certificate from the store: of a domain that was added at run time, or from ACME.
 #[derive(Clone)]
 pub struct StoredIdentity {
     domain: String,
@@ -72,23 +82,23 @@ pub struct StoredIdentity {
 
 impl StoredIdentity {
     pub fn status(&self) -> CertificateStatus {
-        CertificateStatus::of(&self.identity.certificate, false)
+        CertificateStatus::of(&self.identity.certificate, Source::Database)
     }
 
     /// Does the certificate have the name of its domain?
     pub fn is_for_its_domain(&self) -> bool {
-        Choice::new(vec![(self.identity.clone(), Vec::new())], &[])
-            .is_some_and(|choice| choice.serves(&self.domain))
+        self.identity.certificate.covers(&self.domain)
     }
 }
 
 impl CertificateStatus {
-    fn of(certificate: &certificate::Certificate, self_signed: bool) -> CertificateStatus {
+    fn of(certificate: &certificate::Certificate, source: Source) -> CertificateStatus {
         CertificateStatus {
             file: certificate.file.clone(),
             names: certificate.names.clone(),
+            begins: certificate.valid.0,
             expires: certificate.valid.1,
-            self_signed,
+            source,
         }
     }
 }
@@ -146,13 +156,8 @@ impl Tls {
     }
 
     pub fn certificates(&self) -> Vec<CertificateStatus> {
-        let self_signed = self.watched.lock().is_self_signed();
-        let choice = self.choice.load();
-        // The server's own stands first, before those of the store.
-        let identities = choice.identities.iter().enumerate();
-        identities
-            .map(|(at, identity)| CertificateStatus::of(&identity.certificate, self_signed && at == 0))
-            .collect()
+        let entries = self.watched.lock().entries();
+        entries.iter().map(|entry| CertificateStatus::of(&entry.identity.certificate, entry.source)).collect()
     }
 
     /// Checks a chain and its key, both PEM.
@@ -175,6 +180,20 @@ impl Tls {
     /// These are in force from the next reload on.
     pub fn set_stored(&self, stored: Vec<StoredIdentity>) {
         self.watched.lock().stored = stored;
+    }
+
+    /// Puts the certificates from ACME into use. Open connections keep the previous ones. May block.
+    pub fn set_issued(&self, issued: Vec<StoredIdentity>) {
+        let mut watched = self.watched.lock();
+        watched.issued = issued;
+        if let Some(choice) = watched.choice() {
+            self.swap(&watched, choice);
+        }
+    }
+
+    /// Whether the operator has provided a certificate for the name, so that ACME need not.
+    pub fn has_own_certificate(&self, name: &str) -> bool {
+        self.watched.lock().has_own_certificate(name)
     }
 
     /// Files can be slow: this is off the reactor.

@@ -8,8 +8,8 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use super::certificate::PairFiles;
 use super::choice::{Choice, Identity, Maker};
-use super::error::CertificateError;
-use super::{StoredIdentity, self_signed};
+use super::error::{CertificateError, CertificateFault};
+use super::{Source, StoredIdentity, is_public_name, self_signed};
 use crate::config::{self, Domain};
 
 /// After a renewal that failed: there are days left, and a line in the log for each try.
@@ -31,6 +31,9 @@ pub struct Watched {
     pairs: Vec<Pair>,
     /// Those of domains that were added at run time.
     pub stored: Vec<StoredIdentity>,
+    /// Those from ACME.
+    pub issued: Vec<StoredIdentity>,
+    uses_acme: bool,
     self_signed: bool,
     /// When the server's own certificate may be renewed, after that failed.
     renew_after: u64,
@@ -45,6 +48,16 @@ struct Pair {
     stamp: Stamp,
     /// The last pair of theirs that was good.
     identity: Option<Arc<Identity>>,
+    /// A newer good pair, which is not in use while that would leave a served domain without a certificate.
+    candidate: Option<Arc<Identity>>,
+}
+
+/// A certificate in use.
+pub struct Entry {
+    pub identity: Arc<Identity>,
+    pub source: Source,
+    /// The hosts that are assigned to it.
+    hosts: Vec<String>,
 }
 
 /// What changes when a file does: when it was written, its size, and which file it is.
@@ -76,6 +89,8 @@ impl Watched {
             data_dir: data_dir.to_owned(),
             pairs: Vec::new(),
             stored: before.map(|before| before.stored.clone()).unwrap_or_default(),
+            issued: before.map(|before| before.issued.clone()).unwrap_or_default(),
+            uses_acme: settings.acme.enabled,
             self_signed: settings.certificates.is_empty(),
             renew_after: 0,
             watch_seconds: settings.watch_seconds,
@@ -86,15 +101,17 @@ impl Watched {
         }
         for (files, hosts) in watched.wanted(settings) {
             let earlier = before.and_then(|before| before.identity_of(&files));
-            let mut pair = Pair { stamp: Stamp::of(&files), files, hosts, identity: earlier };
+            let mut pair =
+                Pair { stamp: Stamp::of(&files), files, hosts, identity: earlier, candidate: None };
             match pair.files.load(&maker.provider) {
-                Ok(certificate) => pair.identity = Some(Arc::new(maker.identity(certificate))),
+                Ok(certificate) => pair.candidate = Some(Arc::new(maker.identity(certificate))),
                 // That the server's own could not be made is said already.
                 Err(error) if errors.is_empty() || !watched.self_signed => errors.push(error),
                 Err(_) => {}
             }
             watched.pairs.push(pair);
         }
+        errors.extend(watched.promote_candidates().1);
         (watched, errors)
     }
 
@@ -122,7 +139,7 @@ impl Watched {
 
     /// Looks at the files. What has changed and is good is taken up: true if there is any. What is not is returned.
     pub fn look(&mut self, maker: &Maker, patience: Patience) -> (bool, Vec<CertificateError>) {
-        let (mut taken_up, mut errors) = (false, Vec::new());
+        let (mut has_changed, mut errors) = (false, Vec::new());
         if self.self_signed
             && !self.is_self_signed_good()
             && self.renew_after <= now()
@@ -141,10 +158,11 @@ impl Watched {
             }
             match pair.files.load(&maker.provider) {
                 Ok(certificate) => {
-                    pair.identity = Some(Arc::new(maker.identity(certificate)));
-                    taken_up = true;
+                    pair.candidate = Some(Arc::new(maker.identity(certificate)));
+                    has_changed = true;
                 }
                 Err(error) => {
+                    pair.candidate = None;
                     errors.push(error);
                     if patience == Patience::LookAgain {
                         continue;
@@ -152,6 +170,44 @@ impl Watched {
                 }
             }
             pair.stamp = stamp;
+        }
+        if !has_changed {
+            return (false, errors);
+        }
+        let (taken_up, refused) = self.promote_candidates();
+        if patience == Patience::LookAgain {
+            // The next look reads them again, and reports them.
+            for pair in self.pairs.iter_mut().filter(|pair| pair.candidate.is_some()) {
+                pair.stamp = Stamp([None; 2]);
+            }
+        }
+        errors.extend(refused);
+        (taken_up, errors)
+    }
+
+    /// Puts newly read pairs into use, except one that lacks a served domain which no other certificate has. A renewal hook that
+    /// runs for every certificate of the machine writes such pairs. Returns whether any is in use now, and the refusals.
+    fn promote_candidates(&mut self) -> (bool, Vec<CertificateError>) {
+        let newest = self.pairs.iter().filter_map(|pair| pair.candidate.as_ref().or(pair.identity.as_ref()));
+        let others = self.stored.iter().chain(&self.issued).map(|stored| &stored.identity);
+        let remaining: Vec<_> = newest.chain(others).collect();
+        let is_lost = |host: &&String| {
+            !self.self_signed && remaining.iter().all(|other| !other.certificate.covers(host))
+        };
+        let lost: Vec<String> = self.hosts.iter().filter(is_lost).cloned().collect();
+        let (mut taken_up, mut errors) = (false, Vec::new());
+        for pair in &mut self.pairs {
+            let Some(candidate) = &pair.candidate else { continue };
+            let covered =
+                |host: &&String| pair.identity.as_ref().is_some_and(|old| old.certificate.covers(host));
+            match lost.iter().find(covered) {
+                Some(domain) => {
+                    let (domain, names) = (domain.clone(), candidate.certificate.names.clone());
+                    errors
+                        .push(pair.files.certificate_error(CertificateFault::DropsDomain { domain, names }));
+                }
+                None => (pair.identity, taken_up) = (pair.candidate.take(), true),
+            }
         }
         (taken_up, errors)
     }
@@ -162,14 +218,46 @@ impl Watched {
     }
 
     pub fn choice(&self) -> Option<Choice> {
-        let pairs = self.pairs.iter();
-        let good = pairs.filter_map(|pair| Some((pair.identity.clone()?, pair.hosts.clone())));
-        let stored = self.stored.iter().map(|stored| (stored.identity.clone(), vec![stored.domain.clone()]));
-        Choice::new(good.chain(stored).collect(), &self.hosts)
+        Choice::new(
+            self.entries().into_iter().map(|entry| (entry.identity, entry.hosts)).collect(),
+            &self.hosts,
+        )
     }
 
-    pub fn is_self_signed(&self) -> bool {
-        self.self_signed
+    /// A certificate from the operator overrides one from ACME, and that overrides the self-signed one.
+    pub fn entries(&self) -> Vec<Entry> {
+        let entry = |source| {
+            move |stored: &StoredIdentity| Entry {
+                identity: stored.identity.clone(),
+                source,
+                hosts: vec![stored.domain.clone()],
+            }
+        };
+        let issued: Vec<_> =
+            self.issued.iter().filter(|issued| !self.has_own_certificate(&issued.domain)).collect();
+        let pairs = self.pairs.iter().filter_map(|pair| {
+            let (identity, mut hosts) = (pair.identity.clone()?, pair.hosts.clone());
+            if !self.self_signed {
+                return Some(Entry { identity, source: Source::File, hosts });
+            }
+            hosts.retain(|host| issued.iter().all(|issued| issued.domain != *host));
+            (!hosts.is_empty() || issued.is_empty()).then_some(Entry {
+                identity,
+                source: Source::SelfSigned,
+                hosts,
+            })
+        });
+        let stored = self.stored.iter().map(entry(Source::Database));
+        pairs.chain(stored).chain(issued.iter().copied().map(entry(Source::Acme))).collect()
+    }
+
+    pub fn has_own_certificate(&self, name: &str) -> bool {
+        let serves = |pair: &Pair| {
+            pair.hosts.iter().any(|host| host == name)
+                || pair.identity.as_ref().is_some_and(|identity| identity.certificate.covers(name))
+        };
+        !self.self_signed && self.pairs.iter().any(serves)
+            || self.stored.iter().any(|stored| stored.domain == name)
     }
 
     /// What an operator should know of the certificates in force, a sentence each.
@@ -184,7 +272,8 @@ impl Watched {
                 warnings.push(format!("the certificate in {file} is not valid yet: clients will refuse it"));
             }
         }
-        for host in self.hosts.iter().filter(|host| !choice.serves(host)) {
+        let is_ordered = |host: &str| self.uses_acme && is_public_name(host);
+        for host in self.hosts.iter().filter(|host| !choice.serves(host) && !is_ordered(host)) {
             warnings.push(format!(
                 "no certificate is for the served domain {host}: its clients will refuse the one they see"
             ));

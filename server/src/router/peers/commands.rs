@@ -21,6 +21,7 @@ pub enum NodeCommand {
     CloseStreams(Jid),
     ReadDomains,
     ReadInvites,
+    ReadCertificates,
     BoshRequest { from: u32, number: u64, body: String, is_encrypted: bool },
     BoshAnswer { number: u64, body: String },
     ActivateBytestream { hash: String, requester: BareJid },

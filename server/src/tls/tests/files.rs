@@ -204,5 +204,45 @@ fn an_expired_certificate_is_taken_with_a_warning() {
     assert_eq!(lines.len(), 2);
     assert_eq!(tls.certificates()[0].expires, 1_009_843_200);
     assert_eq!(tls.certificates()[0].names, ["montague.example"]);
-    assert!(!tls.certificates()[0].self_signed);
+    assert_eq!(tls.certificates()[0].source, crate::tls::Source::File);
+}
+
+#[test]
+fn a_pair_that_drops_a_served_domain_is_refused_until_another_covers_it() {
+    let bench = Bench::new();
+    let (first, second) = (bench.pair("a", &["montague.example"]), bench.pair("b", &["capulet.example"]));
+    let old = der_of(&first.certificate);
+    let tls = bench.start(vec![first.clone(), second.clone()]);
+
+    bench.pair("a", &["www.example"]);
+    assert!(!tls.look(Patience::LookAgain));
+    let (_, lines) = logged(|| tls.look(Patience::Refuse));
+    assert!(lines[0].contains("is for www.example, and would leave montague.example without"), "{lines:?}");
+    let served = hosts(&["montague.example", "capulet.example"]);
+    assert_eq!(tls.reload(&settings(vec![first, second.clone()]), &served).len(), 1);
+    let shown = tls.choice.load().choose(Some("montague.example"), None, |_| true).clone();
+    assert_eq!(shown.certificate.certified.cert[0], old);
+
+    bench.pair("b", &["montague.example", "capulet.example"]);
+    assert!(tls.look(Patience::LookAgain));
+    assert!(is_shown(&tls, &second.certificate));
+    assert_eq!(tls.certificates()[0].names, ["www.example"]);
+}
+
+#[test]
+fn acme_overrides_the_self_signed_certificate_but_not_a_file() {
+    use crate::tls::Source;
+    let bench = Bench::new();
+    let sources = |tls: Tls, domains: &[&str]| {
+        let issue = |domain: &&str| {
+            let (chain, key) = bench.sign(&[domain], &rcgen::PKCS_ECDSA_P256_SHA256);
+            tls.parse_identity(domain, &chain, key.as_bytes()).unwrap()
+        };
+        tls.set_issued(domains.iter().map(issue).collect());
+        tls.certificates().into_iter().map(|status| status.source).collect::<Vec<_>>()
+    };
+    let both = ["montague.example", "capulet.example"];
+    assert_eq!(sources(bench.start(vec![]), &both[..1]), [Source::SelfSigned, Source::Acme]);
+    assert_eq!(sources(bench.start(vec![]), &both), [Source::Acme, Source::Acme]);
+    assert_eq!(sources(bench.start(vec![bench.pair("a", &both[..1])]), &both), [Source::File, Source::Acme]);
 }

@@ -33,7 +33,7 @@ async fn without_a_certificate_one_is_made_for_all_domains_and_used_again() {
     assert_eq!(mode(files.key.parent().unwrap()), 0o700);
     assert_eq!(fs::read_dir(files.key.parent().unwrap()).unwrap().count(), 2);
     let status = &tls.certificates()[0];
-    assert!(status.self_signed);
+    assert_eq!(status.source, crate::tls::Source::SelfSigned);
     assert_eq!(status.names, ["montague.example", "xn--mnchen-3ya.example", "127.0.0.1"]);
 
     // A client that was told to trust it does so for each of them.

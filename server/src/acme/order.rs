@@ -1,0 +1,92 @@
+//! One order, from its creation to its certificate (RFC 8555 section 7.4).
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use instant_acme::{Account, CertificateIdentifier, Identifier, NewOrder, Order, OrderStatus, RetryPolicy};
+use rcgen::{CertificateParams, DistinguishedName, KeyPair};
+
+use super::AcmeError;
+use super::challenge::Solver;
+use super::error::describe;
+
+const POLLING: RetryPolicy = RetryPolicy::new().backoff(1.5).timeout(Duration::from_secs(120));
+
+/// Returns the order if it can still succeed. A certificate that was issued just before a crash is then fetched, and not issued a
+/// second time.
+pub async fn resume(account: &Account, url: &str) -> Result<Option<Order>, AcmeError> {
+    match account.order(url.to_owned()).await.map_err(AcmeError::from) {
+        Ok(mut order) => Ok((order.state().status != OrderStatus::Invalid).then_some(order)),
+        Err(error @ AcmeError::Refused(_)) if error.problem_type() != Some("badNonce") => Ok(None),
+        Err(error) => Err(error),
+    }
+}
+
+/// `replaces` exempts a renewal from rate limits (RFC 9773 section 5).
+pub async fn create(
+    account: &Account,
+    names: &[String],
+    profile: Option<&str>,
+    replaces: Option<CertificateIdentifier<'static>>,
+) -> Result<Order, AcmeError> {
+    let identifiers: Vec<_> = names.iter().cloned().map(Identifier::Dns).collect();
+    let request = || match profile {
+        Some(profile) => NewOrder::new(&identifiers).profile(profile),
+        None => NewOrder::new(&identifiers),
+    };
+    // The CA may lack ARI, or consider the certificate replaced already.
+    if let Some(replaced) = replaces
+        && let Ok(order) = account.new_order(&request().replaces(replaced)).await
+    {
+        return Ok(order);
+    }
+    account.new_order(&request()).await.map_err(|error| blame(error.into(), names))
+}
+
+/// Continues from whatever state the order is in, and returns the chain in PEM.
+pub async fn complete(
+    order: &mut Order,
+    solver: &Solver<'_>,
+    names: &[String],
+    key: &str,
+) -> Result<String, AcmeError> {
+    if order.state().status == OrderStatus::Pending {
+        solver.authorize(order).await?;
+        order.poll_ready(&POLLING).await?;
+    }
+    let finish = async {
+        if order.state().status == OrderStatus::Ready {
+            order.finalize_csr(&signing_request(names, key)?).await?;
+        }
+        Ok(order.poll_certificate(&POLLING).await?)
+    };
+    finish.await.map_err(|error| blame(error, names))
+}
+
+fn signing_request(names: &[String], key: &str) -> Result<Vec<u8>, AcmeError> {
+    let mut parameters = CertificateParams::new(names)?;
+    parameters.distinguished_name = DistinguishedName::new();
+    Ok(parameters.serialize_request(&KeyPair::from_pem(key)?)?.der().to_vec())
+}
+
+/// Attributes a refusal to names, so that a service which the CA's policy or a CAA record forbids can be dropped.
+fn blame(error: AcmeError, names: &[String]) -> AcmeError {
+    let AcmeError::Refused(problem) = &error else { return error };
+    // RFC 8555 section 6.7.1.
+    let subproblems = problem.subproblems.iter().filter_map(|subproblem| match &subproblem.identifier {
+        Some(Identifier::Dns(name)) if names.contains(name) => {
+            Some((name.clone(), describe(subproblem.r#type.as_deref(), subproblem.detail.as_deref())))
+        }
+        _ => None,
+    });
+    let mut rejected: BTreeMap<_, _> = subproblems.collect();
+    // With a single bad name, Boulder and Pebble name it only in the description.
+    if rejected.is_empty() && matches!(error.problem_type(), Some("rejectedIdentifier" | "caa")) {
+        let detail = problem.detail.as_deref().unwrap_or_default();
+        let words = || detail.split(|char: char| !char.is_ascii_alphanumeric() && !matches!(char, '.' | '-'));
+        let named =
+            names.iter().filter(|name| words().any(|word| word.trim_end_matches('.') == name.as_str()));
+        rejected.extend(named.map(|name| (name.clone(), describe(problem.r#type.as_deref(), Some(detail)))));
+    }
+    if rejected.is_empty() { error } else { AcmeError::Rejected(rejected) }
+}

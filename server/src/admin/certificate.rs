@@ -1,0 +1,106 @@
+//! `meerkatctl certificate ...`: the certificates in use, and orders by ACME.
+
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use xmpp_core::date::format_utc;
+
+use super::connection::Output;
+use super::domain::Named;
+use super::protocol::{Code, Refusal};
+use super::{Admin, Answer, done, listed};
+use crate::acme::{AcmeError, OrderStatus};
+use crate::tls::Source;
+
+#[derive(Serialize, Deserialize, clap::Subcommand)]
+#[serde(rename_all = "camelCase")]
+#[command(rename_all = "camelCase")]
+pub enum CertificateCommand {
+    /// List the certificates in use, and the state of ACME orders
+    List {},
+    /// Order a domain's certificate by ACME now, and wait for the result
+    Renew(Named),
+}
+
+#[derive(Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", tag = "source")]
+pub enum CertificateReport {
+    Acme(OrderStatus),
+    File(Installed),
+    SelfSigned(Installed),
+    /// From `domain add`.
+    Database(Installed),
+}
+
+#[derive(Serialize, Deserialize)]
+pub struct Installed {
+    pub name: String,
+    pub names: Vec<String>,
+    pub expires: String,
+}
+
+impl CertificateCommand {
+    pub(super) async fn run(self, admin: &Admin, output: &mut Output) -> Answer {
+        match self {
+            CertificateCommand::List {} => list(admin, output).await,
+            CertificateCommand::Renew(named) => renew(admin, &named.parse()?).await,
+        }
+    }
+}
+
+async fn list(admin: &Admin, output: &mut Output) -> Answer {
+    for status in admin.node.acme.status().await? {
+        output.item(CertificateReport::Acme(status)).await?;
+    }
+    for status in admin.node.tls.certificates() {
+        let report = match status.source {
+            Source::Acme => continue,
+            Source::File => CertificateReport::File,
+            Source::SelfSigned => CertificateReport::SelfSigned,
+            Source::Database => CertificateReport::Database,
+        };
+        let expires = format_utc(status.expires.max(0) as u64 * 1000);
+        let installed = Installed { name: status.file.display().to_string(), names: status.names, expires };
+        output.item(report(installed)).await?;
+    }
+    listed()
+}
+
+async fn renew(admin: &Admin, domain: &str) -> Answer {
+    let status = admin.node.acme.renew(domain).await.map_err(|error| match error {
+        AcmeError::NotManaged(_) => Refusal::new(Code::NotFound, error.to_string()),
+        _ => Refusal::new(Code::Unavailable, error.to_string()),
+    })?;
+    let report = CertificateReport::Acme(status);
+    if matches!(&report, CertificateReport::Acme(OrderStatus { error: Some(_), .. })) {
+        return Err(Refusal::new(Code::Unavailable, report.text()));
+    }
+    let mut result = json!(report);
+    result["message"] = report.text().into();
+    done(result)
+}
+
+impl CertificateReport {
+    pub fn text(&self) -> String {
+        let (source, installed) = match self {
+            CertificateReport::Acme(status) => {
+                let omitted =
+                    status.omitted.iter().map(|(name, reason)| format!("\n  it lacks {name}: {reason}"));
+                return format!(
+                    "{} (ACME): {}{}",
+                    status.domain,
+                    status.summary(),
+                    omitted.collect::<String>()
+                );
+            }
+            CertificateReport::File(installed) => ("file", installed),
+            CertificateReport::SelfSigned(installed) => ("self-signed", installed),
+            CertificateReport::Database(installed) => ("database", installed),
+        };
+        format!(
+            "{} ({source}): for {}, valid until {}",
+            installed.name,
+            installed.names.join(", "),
+            installed.expires
+        )
+    }
+}

@@ -1,0 +1,44 @@
+//! The certificates that the server orders by ACME.
+
+use crate::acme::{OrderStatus, Phase};
+use crate::config::Config;
+use crate::node::Node;
+use crate::storage::Finding;
+
+const CHECK: &str = "acme";
+
+pub async fn examine(config: &Config, node: Option<&Node>) -> Vec<Finding> {
+    if !config.tls.acme.enabled {
+        return Vec::new();
+    }
+    let Some(node) = node else {
+        let seen = "the certificates are in the database, and only a running server checks them";
+        return vec![Finding::warning(CHECK, seen, "start the server, and run doctor again")];
+    };
+    match node.acme.status().await {
+        Ok(all) => all.iter().flat_map(findings).collect(),
+        Err(error) => vec![Finding::failed(
+            CHECK,
+            format!("failed to read the certificates: {error}"),
+            "check the database",
+        )],
+    }
+}
+
+fn findings(status: &OrderStatus) -> Vec<Finding> {
+    let (check, summary) = (format!("{CHECK} {}", status.domain), status.summary());
+    let advice = format!(
+        "check the DNS records, and port 80 or tls.acme.dns_hook (docs/tls.md); then run `meerkatctl certificate renew {}`",
+        status.domain
+    );
+    let mut findings = vec![match (status.phase, &status.error) {
+        (Phase::Valid, None) => Finding::ok(&check, summary),
+        (Phase::Valid, Some(_)) => Finding::warning(&check, summary, &advice),
+        (Phase::Pending, None) => Finding::warning(&check, summary, "wait for the order to finish"),
+        _ => Finding::failed(&check, summary, &advice),
+    }];
+    for (name, reason) in &status.omitted {
+        findings.push(Finding::warning(&check, format!("the certificate lacks {name}: {reason}"), &advice));
+    }
+    findings
+}

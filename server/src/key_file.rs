@@ -1,0 +1,20 @@
+//! Secrets that a single server generates and keeps in its data directory.
+
+use std::fs::File;
+use std::io::{self, Write};
+use std::os::unix::fs::OpenOptionsExt;
+use std::path::Path;
+
+use crate::random::random_id;
+
+/// Generates the secret if the file does not exist, or if a crash has left it empty.
+pub fn read_or_create(file: &Path) -> io::Result<String> {
+    let mut opened = File::options().read(true).append(true).create(true).mode(0o600).open(file)?;
+    let mut key = io::read_to_string(&opened)?.trim().to_owned();
+    if key.is_empty() {
+        key = random_id() + &random_id();
+        opened.write_all(key.as_bytes())?;
+        opened.sync_all()?;
+    }
+    Ok(key)
+}
