@@ -48,6 +48,7 @@ pub mod s2s;
 mod saved_text;
 mod sealed;
 pub mod session;
+pub mod setup;
 pub mod socks5;
 pub mod storage;
 pub mod streams;

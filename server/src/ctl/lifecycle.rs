@@ -118,7 +118,7 @@ fn until_gone(socket: &FilePath) -> Result<(), Failure> {
     Ok(())
 }
 
-fn status(socket: &FilePath, patience: Duration) -> Result<(Status, Value), Failure> {
+pub fn status(socket: &FilePath, patience: Duration) -> Result<(Status, Value), Failure> {
     let mut connection = Connection::open(socket)?;
     connection.set_patience(patience);
     let value = ask(&mut connection, ServerCommand::Status {})?;
@@ -131,7 +131,7 @@ fn ask(connection: &mut Connection, command: ServerCommand) -> Result<Value, Fai
     tell(connection, &Command::Server(command))
 }
 
-fn tell(connection: &mut Connection, command: &Command) -> Result<Value, Failure> {
+pub fn tell(connection: &mut Connection, command: &Command) -> Result<Value, Failure> {
     connection.send(command)?;
     match connection.next()? {
         Line::Done(value) => Ok(value),

@@ -16,6 +16,7 @@ mod locate;
 mod manual;
 mod password;
 mod print;
+mod setup;
 mod terminal;
 
 use std::io::{self, Write};
@@ -57,6 +58,8 @@ Passwords need not be on the command line: they are asked for, or read from stan
 
 #[derive(Subcommand)]
 enum Task {
+    /// Set up a server for a real domain: configuration, DNS records, certificate and the first administrator
+    Setup(Box<crate::setup::Options>),
     #[command(flatten)]
     Ask(Command),
     /// The store's database, without a server: status, schema, check, copy, backup, restore
@@ -208,6 +211,7 @@ fn perform(
             let remove = Remove { force: true, ..arguments };
             ask(Command::Cluster(ClusterCommand::Remove(remove)), socket, json, out)
         }
+        Task::Setup(options) => setup::run(&options, socket, json, &path, out),
         Task::Db(command) => database::run(command, socket, json, &path, out),
         Task::Doctor(place) => doctor::run(&place, socket, json, &path, out),
         Task::Completions { shell, program } => {
@@ -295,6 +299,7 @@ impl Task {
         match self {
             Task::Db(command) => command.place().socket(),
             Task::Doctor(place) => place.socket(),
+            Task::Setup(options) => options.place.socket(),
             Task::Ask(Command::Cluster(ClusterCommand::Bootstrap(arguments))) => arguments.place.socket(),
             _ => None,
         }
@@ -306,6 +311,7 @@ impl Task {
             Task::Ask(command) => json::path(command),
             Task::Db(command) => Path::new("db", command.name()),
             Task::Doctor(_) => Path::new("server", "doctor"),
+            Task::Setup(_) => Path::new("server", "setup"),
             Task::JoinCluster(_) => Path::new("cluster", "join"),
             Task::LeaveCluster(_) => Path::new("cluster", "leave"),
             Task::RemoveFromCluster(_) => Path::new("cluster", "remove"),

@@ -26,7 +26,7 @@ fn the_command_line_has_no_contradictions() {
 #[test]
 fn the_commands_are_those_that_scripts_know() {
     let expected = "\
-        account registerUser, account removeUser, account changeUserPassword, account checkPassword, \
+        setup, account registerUser, account removeUser, account changeUserPassword, account checkPassword, \
         account checkUser, account listUsers, account countUsers, account banUser, account unbanUser, \
         account importUsers, account exportData, session listSessions, session countSessions, session kickUser, \
         session kickUserSession, device list, device revoke, invite create, invite list, invite revoke, \
@@ -35,11 +35,11 @@ fn the_commands_are_those_that_scripts_know() {
         muc createInstantRoom, muc deleteRoom, muc listRooms, muc listRoomUsers, muc listRoomAffiliations, \
         muc setUserAffiliation, muc setUserRole, muc kickUser, muc inviteUser, muc sendMessageToRoom, \
         muc getRoomConfig, muc changeRoomConfiguration, pubsub nodes, pubsub items, pubsub delete, pubsub purge, \
-        server status, server version, server getLoglevel, server setLoglevel, server reload, server doctor, server finishUpgrade, server flush, server stop, \
+        server status, server version, server getLoglevel, server setLoglevel, server reload, server doctor, server finishUpgrade, server flush, server restart, server stop, \
         stanza sendMessage, stanza sendStanza, upload test, upload list, upload remove, upload usage, \
         s2s list, s2s status, s2s close, \
         domain add, domain remove, domain enable, domain disable, domain details, domain list, \
-        events status, cluster list, cluster status, cluster join, cluster leave, cluster remove, cluster sessions, \
+        certificate list, certificate renew, events status, cluster list, cluster status, cluster join, cluster leave, cluster remove, cluster sessions, \
         cluster transfer-leader, cluster drain, cluster upgrade, cluster snapshot, cluster bootstrap, cluster certificate, mnesia running_db_nodes, \
         db status, db migrate, db check, db accept, db copy, db backup, db restore, db forgetCluster, doctor, \
         join_cluster, leave_cluster, remove_from_cluster, started, status, stop, version, completions, manual";

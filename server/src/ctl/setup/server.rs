@@ -1,0 +1,238 @@
+//! The server of this machine, as setup starts it and talks to it.
+
+use std::fs::{self, File};
+use std::io;
+use std::net::SocketAddr;
+use std::os::unix::fs::MetadataExt;
+use std::os::unix::process::CommandExt;
+use std::path::{Path, PathBuf};
+use std::process::{Child, Command as Process, Stdio};
+use std::thread::sleep;
+use std::time::{Duration, Instant};
+
+use serde::Deserialize;
+use serde_json::Value;
+
+use super::Console;
+use crate::acme::OrderStatus;
+use crate::admin::Command;
+use crate::admin::account::{AccountCommand, OfDomain};
+use crate::admin::certificate::{CertificateCommand, CertificateReport};
+use crate::admin::domain::Named;
+use crate::admin::protocol::Line;
+use crate::admin::server::{ServerCommand, Status};
+use crate::config;
+use crate::ctl::connection::Connection;
+use crate::ctl::failure::Failure;
+use crate::ctl::lifecycle;
+use crate::setup::{Options, Plan, SetupError};
+
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(30);
+const START_TIMEOUT: Duration = Duration::from_secs(120);
+const START_POLL: Duration = Duration::from_millis(100);
+/// A container's server needs this long at most to open its control socket.
+const CONTAINER_START: Duration = Duration::from_secs(20);
+const PACKAGE_FILE: &str = "/etc/meerkat/meerkat.toml";
+const UNIT: &str = "meerkat.service";
+
+pub struct Server<'a> {
+    socket: &'a Path,
+    /// As it was before setup; `None` if no server ran.
+    running: Option<Status>,
+}
+
+impl<'a> Server<'a> {
+    pub fn find(socket: &'a Path) -> Result<Server<'a>, Failure> {
+        let deadline = Instant::now() + CONTAINER_START;
+        loop {
+            match lifecycle::status(socket, ANSWER_TIMEOUT) {
+                Ok((status, _)) => return Ok(Server { socket, running: Some(status) }),
+                Err(Failure::NoServer { error, .. }) if error.kind() == io::ErrorKind::PermissionDenied => {
+                    return Err(SetupError::File { file: socket.to_owned(), error }.into());
+                }
+                // `docker exec` directly after `docker run` must not start a second server.
+                Err(Failure::NoServer { .. }) if is_starting_in_container() && Instant::now() < deadline => {
+                    sleep(START_POLL)
+                }
+                Err(Failure::NoServer { .. }) => return Ok(Server { socket, running: None }),
+                Err(failure) => return Err(failure),
+            }
+        }
+    }
+
+    /// The file that the server reads when it starts.
+    pub fn config_file(&self, options: &Options) -> PathBuf {
+        if let Some(file) = self.running.as_ref().and_then(|status| status.config_file.as_ref()) {
+            // The operator has deleted the package's file to start over.
+            let is_deleted = !Path::new(file).exists() && has_unit(options);
+            return if is_deleted { PACKAGE_FILE.into() } else { file.into() };
+        }
+        let (data, environment) = (options.place.data_option(), config::environment());
+        let file = config::config_file(options.place.config_option(), data, &environment);
+        let file = file.or_else(|| has_unit(options).then(|| PACKAGE_FILE.into()));
+        let file = file.unwrap_or_else(|| config::generated_config_file(data, &environment));
+        std::path::absolute(&file).unwrap_or(file)
+    }
+
+    pub fn http_ports(&self) -> Vec<u16> {
+        let listeners = self.running.iter().flat_map(|status| &status.http);
+        listeners.filter_map(|listener| Some(listener.address.parse::<SocketAddr>().ok()?.port())).collect()
+    }
+
+    /// Starts or restarts the server unless it runs with the plan's configuration, and waits until it is ready.
+    pub(super) fn start(&self, plan: &Plan, options: &Options, console: &mut Console) -> Result<(), Failure> {
+        let mut child = None;
+        let advice = match &self.running {
+            Some(_) if !plan.writes_file() && self.reload_suffices()? => return Ok(()),
+            Some(status) => {
+                self.report_unserved_accounts(status, plan, console)?;
+                let mut connection = Connection::open(self.socket)?;
+                connection.set_patience(START_TIMEOUT);
+                lifecycle::tell(&mut connection, &Command::Server(ServerCommand::Restart {}))?;
+                connection.until_closed();
+                "see its log".to_owned()
+            }
+            None if has_unit(options) => {
+                let advice = format!("see `journalctl -u {UNIT}`");
+                match Process::new("systemctl").args(["restart", UNIT]).stdout(Stdio::null()).status() {
+                    Ok(status) if status.success() => advice,
+                    _ => return Err(SetupError::Start(advice).into()),
+                }
+            }
+            None => {
+                let log = options.place.data_dir(&plan.config).join("meerkat.log");
+                let spawned =
+                    spawn(plan, options, &log).map_err(|error| SetupError::Start(error.to_string()))?;
+                console.say(&format!(
+                    "Started the server as process {}, with its log in {}. No service manager restarts it (docs/install.md)",
+                    spawned.id(),
+                    log.display()
+                ))?;
+                child = Some(spawned);
+                format!("see {}", log.display())
+            }
+        };
+        let status = self.await_ready(child).ok_or(SetupError::Start(advice))?;
+        if !status.hosts.iter().any(|host| host == plan.domain.as_str()) {
+            return Err(SetupError::Overridden("general.hosts").into());
+        }
+        console.say(&format!("The server is running, and serves {}", plan.domain))
+    }
+
+    pub fn certificate(&self, domain: &str) -> Result<Option<OrderStatus>, Failure> {
+        let all = self.list(&Command::Certificate(CertificateCommand::List {}))?;
+        Ok(all.iter().find_map(|report| match CertificateReport::deserialize(report) {
+            Ok(CertificateReport::Acme(status)) if status.domain == domain => Some(status),
+            _ => None,
+        }))
+    }
+
+    /// The result is in the certificate's status.
+    pub fn order(&self, domain: &str, timeout: Duration) {
+        let renew = Command::Certificate(CertificateCommand::Renew(Named { domain: domain.to_owned() }));
+        if let Ok(mut connection) = Connection::open(self.socket) {
+            connection.set_patience(timeout);
+            let _ = lifecycle::tell(&mut connection, &renew);
+        }
+    }
+
+    pub fn ask(&self, command: &Command) -> Result<Value, Failure> {
+        lifecycle::tell(&mut self.connect()?, command)
+    }
+
+    pub fn list(&self, command: &Command) -> Result<Vec<Value>, Failure> {
+        let (mut connection, mut items) = (self.connect()?, Vec::new());
+        connection.send(command)?;
+        loop {
+            match connection.next()? {
+                Line::Item(item) => items.push(item),
+                Line::End(_) | Line::Done(_) => return Ok(items),
+                Line::Refused(refusal) => return Err(Failure::Refused(refusal)),
+            }
+        }
+    }
+
+    fn connect(&self) -> Result<Connection, Failure> {
+        let connection = Connection::open(self.socket)?;
+        connection.set_patience(ANSWER_TIMEOUT);
+        Ok(connection)
+    }
+
+    fn reload_suffices(&self) -> Result<bool, Failure> {
+        let reloaded = self.ask(&Command::Server(ServerCommand::Reload {}))?;
+        Ok(reloaded["needRestart"].as_array().is_none_or(Vec::is_empty))
+    }
+
+    fn report_unserved_accounts(
+        &self,
+        status: &Status,
+        plan: &Plan,
+        console: &mut Console,
+    ) -> Result<(), Failure> {
+        let is_dropped = |host: &&String| *host == "localhost" && plan.config.host(host).is_none();
+        for domain in status.hosts.iter().filter(is_dropped) {
+            let count =
+                self.ask(&Command::Account(AccountCommand::CountUsers(OfDomain { domain: domain.clone() })))?;
+            if count != 0 {
+                console.say(&format!(
+                    "The accounts of {domain} ({count}) are kept; add it to general.hosts to use them"
+                ))?;
+            }
+        }
+        Ok(())
+    }
+
+    fn await_ready(&self, mut child: Option<Child>) -> Option<Status> {
+        let deadline = Instant::now() + START_TIMEOUT;
+        while Instant::now() < deadline
+            && child.as_mut().is_none_or(|child| matches!(child.try_wait(), Ok(None)))
+        {
+            match lifecycle::status(self.socket, ANSWER_TIMEOUT) {
+                Ok((status, _)) if status.ready => return Some(status),
+                _ => sleep(START_POLL),
+            }
+        }
+        None
+    }
+}
+
+/// Whether systemd runs this machine's server. A server in another directory is not the unit's.
+fn has_unit(options: &Options) -> bool {
+    let is_elsewhere = options.place.socket().is_some()
+        || ["MEERKAT_CONFIG", "MEERKAT_DATA"].iter().any(|name| std::env::var_os(name).is_some());
+    let is_installed = || {
+        let status = Process::new("systemctl")
+            .args(["cat", UNIT])
+            .stdout(Stdio::null())
+            .stderr(Stdio::null())
+            .status();
+        status.is_ok_and(|status| status.success())
+    };
+    !is_elsewhere && Path::new("/run/systemd/system").exists() && is_installed()
+}
+
+/// In the image, process 1 is `tini -- meerkat`.
+fn is_starting_in_container() -> bool {
+    let command = fs::read("/proc/1/cmdline").unwrap_or_default();
+    command.split(|byte| *byte == 0).take(3).any(|word| word == b"meerkat" || word.ends_with(b"/meerkat"))
+}
+
+/// Starts the server in the background, where no service manager does.
+fn spawn(plan: &Plan, options: &Options, log: &Path) -> io::Result<Child> {
+    let data_dir = options.place.data_dir(&plan.config);
+    fs::create_dir_all(&data_dir)?;
+    if fs::metadata(&data_dir)?.uid() != rustix::process::geteuid().as_raw()
+        && rustix::process::geteuid().is_root()
+    {
+        let why =
+            format!("start `meerkat` as the owner of {}, and run this command again", data_dir.display());
+        return Err(io::Error::other(why));
+    }
+    let output = File::options().create(true).append(true).open(log)?;
+    let program = std::env::current_exe()?.with_file_name("meerkat");
+    let mut server = Process::new(&program);
+    server.arg("--config").arg(&plan.file).arg("--data").arg(&data_dir);
+    // Its own process group keeps it alive when the operator interrupts setup.
+    server.stdin(Stdio::null()).stdout(output.try_clone()?).stderr(output).process_group(0);
+    server.spawn().map_err(|error| io::Error::other(format!("{}: {error}", program.display())))
+}

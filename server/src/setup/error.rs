@@ -1,0 +1,109 @@
+//! Why setup stopped.
+
+use std::path::PathBuf;
+use std::{fmt, io};
+
+use crate::acme::AcmeError;
+use crate::config::Problems;
+use crate::http_client::HttpError;
+
+#[derive(Debug)]
+pub enum SetupError {
+    /// An argument is not a name for which a CA issues certificates.
+    NotPublic(String),
+    BadAdmin(String),
+    /// The generated or the existing configuration has errors.
+    Configuration(Problems),
+    /// A variable of the environment overrides this key.
+    Overridden(&'static str),
+    /// The operator's own file is not replaced; `settings` is what setup would have written.
+    OwnFile {
+        file: PathBuf,
+        settings: String,
+    },
+    /// The file is set up for the domain already, with another value than this option.
+    Differs {
+        file: PathBuf,
+        option: &'static str,
+    },
+    File {
+        file: PathBuf,
+        error: io::Error,
+    },
+    Port {
+        port: u16,
+        error: io::Error,
+    },
+    Trust(HttpError),
+    Directory(AcmeError),
+    /// There is no terminal on which to ask; this is the URL of the terms.
+    NeedsTerms(String),
+    TermsDeclined,
+    Start(String),
+    /// The records that are missing or wrong, a line each.
+    DnsTimeout(Vec<String>),
+    CertificateTimeout(String),
+    Runtime(io::Error),
+}
+
+impl fmt::Display for SetupError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        const AGAIN: &str = "The server keeps running, and orders its certificate by itself. Run this command again to continue.";
+        match self {
+            SetupError::NotPublic(name) => write!(f, "{name:?} is not a public domain name, as example.org"),
+            SetupError::BadAdmin(name) => {
+                write!(f, "--admin: {name:?} is not a user name of this domain, as juliet")
+            }
+            SetupError::Configuration(problems) => problems.fmt(f),
+            SetupError::Overridden(key) => write!(
+                f,
+                "the environment variable MEERKAT__{} overrides what setup writes: remove it, or configure the server by hand \
+                 (docs/tls.md)",
+                key.to_uppercase().replace('.', "__")
+            ),
+            SetupError::OwnFile { file, settings } => write!(
+                f,
+                "{} is not the package's unmodified file, so nothing was changed. Delete it to start over, or merge these \
+                 settings into it; then run this command again:\n\n{}",
+                file.display(),
+                settings.trim_end()
+            ),
+            SetupError::Differs { file, option } => write!(
+                f,
+                "{} is set up for this domain already, but not as {option} says. Edit it, or delete it to start over; then run \
+                 this command again",
+                file.display()
+            ),
+            SetupError::File { file, error } if error.kind() == io::ErrorKind::PermissionDenied => {
+                write!(f, "{}: {error}; run this command with sudo", file.display())
+            }
+            SetupError::File { file, error } => write!(f, "{}: {error}", file.display()),
+            SetupError::Port { port, error } => write!(
+                f,
+                "cannot listen on port {port}: {error}. Nothing was changed. Free the port; or forward \
+                 /.well-known/acme-challenge/ from port 80 to another port, and name that with --http-port; or use --dns-hook"
+            ),
+            SetupError::Trust(error) => write!(f, "--acme-ca: {error}"),
+            SetupError::Directory(error) => write!(f, "{error}. Nothing was changed"),
+            SetupError::NeedsTerms(terms) => write!(
+                f,
+                "the CA's terms of service must be accepted: read {terms}, and run this command again with --accept-terms"
+            ),
+            SetupError::TermsDeclined => {
+                f.write_str("the terms of service were not accepted. Nothing was changed")
+            }
+            SetupError::Start(why) => {
+                write!(f, "the configuration is written, but the server did not start: {why}")
+            }
+            SetupError::DnsTimeout(missing) => {
+                write!(f, "timed out waiting for DNS:\n  {}\n{AGAIN}", missing.join("\n  "))
+            }
+            SetupError::CertificateTimeout(state) => {
+                write!(f, "timed out waiting for the certificate: {state}\n{AGAIN}")
+            }
+            SetupError::Runtime(error) => write!(f, "failed to start the runtime: {error}"),
+        }
+    }
+}
+
+impl std::error::Error for SetupError {}

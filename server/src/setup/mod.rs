@@ -1,0 +1,59 @@
+//! The decisions of `meerkatctl setup`: the configuration and the DNS records of a real domain.
+//!
+//! The dialogue with the operator and with the server is in `ctl/setup`.
+
+mod addresses;
+mod config_file;
+mod error;
+mod network;
+mod plan;
+mod records;
+
+use std::net::IpAddr;
+use std::path::PathBuf;
+
+pub use addresses::Addresses;
+pub use error::SetupError;
+pub use network::Network;
+pub use plan::Plan;
+pub use records::{Record, ports, records};
+
+use crate::database::Place;
+
+#[derive(clap::Args)]
+pub struct Options {
+    /// The domain of the accounts, as example.org in juliet@example.org
+    pub domain: String,
+    /// This machine's name, if the domain's own address belongs to a web site [default: the domain]
+    #[arg(long, value_name = "NAME")]
+    pub host: Option<String>,
+    /// The user name of the first administrator [default: admin]
+    #[arg(long, value_name = "NAME")]
+    pub admin: Option<String>,
+    /// The email address that the CA may write to
+    #[arg(long, value_name = "ADDRESS")]
+    pub email: Option<String>,
+    /// Accept the CA's terms of service without being asked
+    #[arg(long)]
+    pub accept_terms: bool,
+    /// A public IP address of this machine; repeat it for IPv4 and IPv6 [default: detected]
+    #[arg(long, value_name = "IP")]
+    pub address: Vec<IpAddr>,
+    /// The local port that receives ACME challenges, if a web server or NAT forwards them from port 80 [default: 80]
+    #[arg(long, value_name = "PORT", value_parser = clap::value_parser!(u16).range(1..), conflicts_with = "dns_hook")]
+    pub http_port: Option<u16>,
+    /// Validate by DNS-01 through this web service (lego's httpreq protocol), and not on port 80
+    #[arg(long, value_name = "URL", env = "MEERKAT__TLS__ACME__DNS_HOOK", hide_env_values = true)]
+    pub dns_hook: Option<String>,
+    /// How long to wait for the DNS records and the certificate
+    #[arg(long, value_name = "SECONDS", default_value_t = 1800, value_parser = clap::value_parser!(u64).range(..=604_800))]
+    pub timeout: u64,
+    /// The ACME directory of the CA [default: Let's Encrypt]
+    #[arg(long, value_name = "URL", env = "MEERKAT__TLS__ACME__DIRECTORY")]
+    pub acme_directory: Option<String>,
+    /// The CA certificates that verify the directory, PEM [default: the system's]
+    #[arg(long, value_name = "FILE", env = "MEERKAT__TLS__ACME__CA")]
+    pub acme_ca: Option<PathBuf>,
+    #[command(flatten)]
+    pub place: Place,
+}

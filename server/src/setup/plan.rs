@@ -1,0 +1,144 @@
+//! What setup will do, decided before anything is changed.
+
+use std::io;
+use std::net::{Ipv4Addr, TcpListener};
+use std::path::{Path, PathBuf};
+
+use xmpp_core::BareJid;
+
+use super::{Options, SetupError, config_file};
+use crate::config::{self, Config, Domain};
+use crate::tls::{ascii, is_public_name};
+
+const DEFAULT_ADMIN: &str = "admin";
+
+pub struct Plan {
+    pub domain: Domain,
+    /// The name that SRV records and URLs lead to, in ASCII.
+    pub host: String,
+    pub admin: Option<BareJid>,
+    pub file: PathBuf,
+    /// `None` if the file is set up for the domain already, and stays.
+    new_text: Option<String>,
+    /// What the server will run with.
+    pub config: Config,
+}
+
+impl Plan {
+    pub fn new(options: &Options, file: PathBuf) -> Result<Plan, SetupError> {
+        let domain = public_domain(&options.domain)?;
+        let host =
+            options.host.as_deref().map(public_domain).transpose()?.map(|host| ascii(&host).into_owned());
+        let other_host = host.as_deref().filter(|host| *host != ascii(&domain));
+        let admin = admin(options.admin.as_deref().unwrap_or(DEFAULT_ADMIN), &domain)?;
+        let existing = match std::fs::read(&file) {
+            Err(error) if error.kind() != io::ErrorKind::NotFound => {
+                return Err(SetupError::File { file, error });
+            }
+            read => read.ok(),
+        };
+        let has_local_metrics =
+            String::from_utf8_lossy(existing.as_deref().unwrap_or_default()).contains("\n[[listen.metrics]]");
+        let text = config_file::render(options, &admin, other_host, has_local_metrics);
+        let environment = config::environment();
+        // Also validates the options.
+        let generated = config::parse(&text, Path::new("the generated configuration"), &environment);
+        let generated = generated.map_err(SetupError::Configuration)?;
+
+        if existing.is_none_or(|contents| config_file::is_packaged(&contents)) {
+            let written = config::parse(&text, &file, &[]).map_err(SetupError::Configuration)?.tls.acme;
+            let acme = &generated.tls.acme;
+            let overridden = [
+                ("tls.acme.directory", acme.directory != written.directory),
+                ("tls.acme.ca", acme.ca.as_deref().and_then(|ca| std::path::absolute(ca).ok()) != written.ca),
+                ("general.hosts", !generated.general.hosts.contains(&domain)),
+                ("general.admins", !generated.general.admins.contains(&admin)),
+                ("tls.acme.enabled", !acme.enabled),
+            ];
+            return match overridden.into_iter().find(|(_, is_overridden)| *is_overridden) {
+                Some((key, _)) => Err(SetupError::Overridden(key)),
+                None => Ok(Plan::of(domain, admin, file, Some(text), generated)),
+            };
+        }
+        let config = config::load(Some(&file), &environment).map_err(SetupError::Configuration)?;
+        if !config.general.hosts.contains(&domain) || !config.tls.acme.enabled {
+            return Err(SetupError::OwnFile { file, settings: text });
+        }
+        let plan = Plan::of(domain, admin.clone(), file, None, config);
+        let (acme, wanted) = (&plan.config.tls.acme, &generated.tls.acme);
+        let has_port = |port| plan.config.listen.http.iter().any(|listener| listener.port == port);
+        let differences = [
+            ("--host", host.is_some_and(|host| host != plan.host)),
+            ("--admin", options.admin.is_some() && plan.admin != Some(admin)),
+            ("--email", options.email.is_some() && acme.contact != wanted.contact),
+            ("--http-port", options.http_port.is_some_and(|port| !has_port(port))),
+            ("--dns-hook", options.dns_hook.is_some() && acme.dns_hook != wanted.dns_hook),
+            ("--acme-directory", options.acme_directory.is_some() && acme.directory != wanted.directory),
+            ("--acme-ca", options.acme_ca.is_some() && acme.ca != wanted.ca),
+        ];
+        match differences.into_iter().find(|(_, differs)| *differs) {
+            Some((option, _)) => Err(SetupError::Differs { file: plan.file, option }),
+            None => Ok(plan),
+        }
+    }
+
+    /// Prefers `admin`, and else takes the domain's first administrator.
+    fn of(domain: Domain, admin: BareJid, file: PathBuf, new_text: Option<String>, config: Config) -> Plan {
+        let url = config.general.http_url.as_ref().and_then(|url| url.as_str().parse::<hyper::Uri>().ok());
+        let host = ascii(url.as_ref().and_then(hyper::Uri::host).unwrap_or(&domain)).into_owned();
+        let admins = &config.general.admins;
+        let first = || admins.iter().find(|other| other.domain() == domain.as_str()).cloned();
+        let admin = Some(admin).filter(|admin| admins.contains(admin)).or_else(first);
+        Plan { domain, host, admin, file, new_text, config }
+    }
+
+    pub fn writes_file(&self) -> bool {
+        self.new_text.is_some()
+    }
+
+    /// Whether the domain's own address belongs to another machine.
+    pub fn has_other_host(&self) -> bool {
+        self.host != ascii(&self.domain)
+    }
+
+    /// A taken port would stop the restarted server, and with it a container. `own` are the running server's HTTP ports.
+    pub fn check_ports(&self, own: &[u16]) -> Result<(), SetupError> {
+        let listeners = self.config.listen.http.iter();
+        for listener in listeners.filter(|listener| listener.redirect && !own.contains(&listener.port)) {
+            let port = listener.port;
+            let first = if listener.ip.is_unspecified() { Ipv4Addr::UNSPECIFIED.into() } else { listener.ip };
+            TcpListener::bind((first, port)).map_err(|error| SetupError::Port { port, error })?;
+            // A web server may listen on IPv6 only. The machine may also have no IPv6.
+            match TcpListener::bind((listener.ip, port)) {
+                Err(error) if error.kind() == io::ErrorKind::AddrInUse => {
+                    return Err(SetupError::Port { port, error });
+                }
+                _ => {}
+            }
+        }
+        Ok(())
+    }
+
+    pub fn write(&self, options: &Options) -> Result<(), SetupError> {
+        let Some(text) = &self.new_text else { return Ok(()) };
+        config_file::write(&self.file, text, options)
+            .map_err(|error| SetupError::File { file: self.file.clone(), error })
+    }
+}
+
+fn public_domain(name: &str) -> Result<Domain, SetupError> {
+    let is_host_name =
+        |name: &str| name.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'-'));
+    let domain =
+        name.parse::<Domain>().ok().filter(|domain| is_public_name(domain) && is_host_name(&ascii(domain)));
+    domain.ok_or_else(|| SetupError::NotPublic(name.to_owned()))
+}
+
+/// Accepts `juliet` and `juliet@DOMAIN`.
+fn admin(name: &str, domain: &Domain) -> Result<BareJid, SetupError> {
+    let local = match name.split_once('@') {
+        Some((local, rest)) if rest.parse::<Domain>().as_ref() == Ok(domain) => local,
+        _ => name,
+    };
+    BareJid::new(Some(local), domain).map_err(|_| SetupError::BadAdmin(name.to_owned()))
+}

@@ -1,0 +1,128 @@
+//! The DNS records and the open ports that a domain needs.
+
+use std::net::IpAddr;
+
+use super::config_file::CHALLENGE_PORT;
+use super::{Addresses, Plan};
+use crate::config::{HttpTls, MUC_LABEL, PUBSUB_LABEL, S2sTls, TlsMode};
+use crate::dns::Zone;
+use crate::tls::ascii;
+
+const TTL_SECONDS: u32 = 3600;
+const UNKNOWN_IPV4: &str = "YOUR-PUBLIC-IPV4-ADDRESS";
+
+pub struct Record {
+    pub name: String,
+    data: Data,
+}
+
+enum Data {
+    /// `None`: the operator knows it, and this machine does not.
+    Address(Option<IpAddr>),
+    Alias(String),
+    Service {
+        port: u16,
+        host: String,
+    },
+}
+
+pub fn records(plan: &Plan, addresses: &Addresses) -> Vec<Record> {
+    let (domain, host, config) = (ascii(&plan.domain), &plan.host, &plan.config);
+    let known = addresses.public.iter().copied().map(Some);
+    let addresses = addresses.needs_ipv4.then_some(None).into_iter().chain(known);
+    let mut records: Vec<_> =
+        addresses.map(|address| Record { name: host.clone(), data: Data::Address(address) }).collect();
+    for (label, is_enabled) in
+        [(MUC_LABEL, config.modules.muc.enabled), (PUBSUB_LABEL, config.modules.pubsub.enabled)]
+    {
+        let name = format!("{label}.{domain}");
+        if is_enabled && name != *host {
+            records.push(Record { name, data: Data::Alias(host.clone()) });
+        }
+    }
+    let services = services(plan).into_iter().map(|(service, port, _)| Record {
+        name: format!("{service}._tcp.{domain}"),
+        data: Data::Service { port, host: host.clone() },
+    });
+    records.extend(services);
+    records
+}
+
+/// The public TCP ports, each with its purpose.
+pub fn ports(plan: &Plan) -> Vec<(u16, &'static str)> {
+    let mut ports: Vec<_> = services(plan).into_iter().map(|(_, port, purpose)| (port, purpose)).collect();
+    let https = plan.config.listen.http.iter().find(|listener| listener.tls == HttpTls::Direct);
+    ports.extend(https.map(|listener| (listener.port, "uploads, invitations and the web client")));
+    ports.extend(plan.config.tls.acme.dns_hook.is_none().then_some((CHALLENGE_PORT, "certificates (ACME)")));
+    ports.sort_unstable();
+    ports
+}
+
+/// RFC 6120 section 3.2.1 and XEP-0368.
+fn services(plan: &Plan) -> Vec<(&'static str, u16, &'static str)> {
+    let listen = &plan.config.listen;
+    let clients = |is_direct| {
+        let listener =
+            listen.c2s.iter().find(|at| at.tls != TlsMode::None && (at.tls == TlsMode::Direct) == is_direct);
+        listener.map(|listener| listener.port)
+    };
+    let servers = |tls| listen.s2s.iter().find(|listener| listener.tls == tls).map(|listener| listener.port);
+    let all = [
+        ("_xmpp-client", clients(false), "clients"),
+        ("_xmpps-client", clients(true), "clients, direct TLS"),
+        ("_xmpp-server", servers(S2sTls::Starttls), "federation"),
+        ("_xmpps-server", servers(S2sTls::Direct), "federation, direct TLS"),
+    ];
+    all.into_iter().filter_map(|(service, port, purpose)| Some((service, port?, purpose))).collect()
+}
+
+impl Record {
+    /// A line of a zone file, with the name padded to `width`.
+    pub fn line(&self, width: usize) -> String {
+        format!("{:width$} {TTL_SECONDS} IN {} {}", format!("{}.", self.name), self.kind(), self.value())
+    }
+
+    pub fn kind(&self) -> &'static str {
+        match self.data {
+            Data::Address(Some(IpAddr::V6(_))) => "AAAA",
+            Data::Address(_) => "A",
+            Data::Alias(_) => "CNAME",
+            Data::Service { .. } => "SRV",
+        }
+    }
+
+    pub fn value(&self) -> String {
+        match &self.data {
+            Data::Address(address) => {
+                address.map_or_else(|| UNKNOWN_IPV4.to_owned(), |address| address.to_string())
+            }
+            Data::Alias(host) => format!("{host}."),
+            Data::Service { port, host } => format!("0 5 {port} {host}."),
+        }
+    }
+
+    /// Returns what is wrong, or `None` if DNS has this record or an equivalent. One address family is enough.
+    pub(super) async fn problem(&self, zone: &Zone, own: &Addresses) -> Option<String> {
+        let name = &self.name;
+        let failed = |error| Some(format!("{name}: the query failed: {error}"));
+        let Data::Service { port, host } = &self.data else {
+            return match zone.addresses(name).await {
+                Ok(found) if found.is_empty() => Some(format!("{name} has no address yet")),
+                Ok(found) => found.into_iter().find(|address| !own.may_be_own(*address)).map(|other| {
+                    format!("{name} resolves to {other}; if that leads to this machine, run setup with --address {other}")
+                }),
+                Err(error) => failed(error),
+            };
+        };
+        match zone.srv(name).await {
+            Ok(found) if found.iter().any(|srv| srv.port == *port && srv.host == *host) => None,
+            Ok(found) => Some(match found.first() {
+                Some(other) => {
+                    format!("{name} leads to {}:{}, and not to {host}:{port}", other.host, other.port)
+                }
+                None => format!("{name} has no SRV record yet"),
+            }),
+            Err(error) => failed(error),
+        }
+    }
+}
