@@ -30,7 +30,7 @@ PARTS = {
 }
 LONG_ONLY = {"upgrade", "helm", "storms", "fuzz"}
 # What they need beside the programs: installed while the compiler works.
-TOOLS = {"unit": ["kafka", "s3"], "interop": ["python", "node", "s3"], "federation": ["python", "node"], "chart": ["helm"],
+TOOLS = {"unit": ["kafka", "s3"], "interop": ["python", "node", "s3"], "federation": ["python", "node", "pebble"], "chart": ["helm"],
          "helm": ["helm", "kubernetes"], "failover": ["python"]}
 # The commits from which a cluster must upgrade. `helm` uses only the first.
 RELEASES = ["2544951", "6676382"]

@@ -1,0 +1,93 @@
+"""`meerkatctl setup` without a terminal and without a service manager. tests/guides has the package and the container."""
+import asyncio
+import json
+import os
+import re
+import socket
+import subprocess
+import tomllib
+from pathlib import Path
+
+import lab
+from checks import long
+from pebble import Pebble
+from servers import BINARY
+
+PACKAGED = Path(__file__).resolve().parents[3] / "packaging/meerkat.toml"
+
+
+class Machine:
+    """The checks share one network, so the environment moves each listener to an address of this machine."""
+
+    def __init__(self, pebble):
+        name, self.address = lab.new_host("machine")
+        self.domain, self.folder = f"chat.{name}", lab.FOLDER / name
+        self.file, self.log = self.folder / "meerkat.toml", self.folder / "setup.log"
+        self.folder.mkdir()
+        listeners = ("C2S__0", "C2S__1", "S2S__0", "S2S__1", "COMPONENT__0", "HTTP__0", "HTTP__1", "METRICS__0")
+        self.environment = os.environ | {f"MEERKAT__LISTEN__{listener}__IP": self.address for listener in listeners} | {
+            "MEERKAT_DATA": str(self.folder), "MEERKAT__TLS__ACME__DIRECTORY": pebble.directory,
+            "MEERKAT__TLS__ACME__CA": str(lab.CA)}
+        lab.CLEANUP.get().callback(self._run, "stop")
+
+    def _run(self, *words):
+        command = [BINARY.with_name("meerkatctl"), *words]
+        return subprocess.run(command, env=self.environment, stdin=subprocess.DEVNULL, capture_output=True, text=True)
+
+    async def ctl(self, words, code=0):
+        done = await asyncio.to_thread(self._run, *words.replace("DOMAIN", self.domain).split())
+        assert done.returncode == code, f"{words}: {done.stdout}{done.stderr}"
+        return done.stdout + done.stderr * bool(code)
+
+
+@long
+async def setup_changes_nothing_unless_it_may():
+    machine = Machine(await Pebble().start())
+    for words, code, message in [
+        ("localhost", 2, "not a public domain name"),
+        ("https://DOMAIN", 2, "not a public domain name"),
+        ("DOMAIN --admin a@other.example", 2, "--admin"),
+        ("DOMAIN --email nobody --accept-terms", 1, "an email address"),
+        ("DOMAIN", 2, "--accept-terms"),
+        ("DOMAIN --acme-ca /other.pem --accept-terms", 1, "MEERKAT__TLS__ACME__CA overrides"),
+    ]:
+        assert message in (output := await machine.ctl(f"setup {words}", code)), output
+    del machine.environment["MEERKAT__TLS__ACME__CA"]
+    assert "/missing.pem" in await machine.ctl("setup DOMAIN --acme-ca /missing.pem --accept-terms", 1)
+    assert "Nothing was changed" in await machine.ctl("setup DOMAIN", 1), "the CA is not trusted"
+    with socket.create_server((machine.address, 80)):
+        assert "--http-port" in await machine.ctl("setup DOMAIN --accept-terms", 1)
+    assert not list(machine.folder.iterdir())
+
+    edited = PACKAGED.read_text() + "# A note of the operator.\n"
+    machine.file.write_text(edited)
+    assert "[tls.acme]\nenabled = true" in await machine.ctl("setup DOMAIN --accept-terms", 1)
+    assert machine.file.read_text() == edited
+
+
+@long
+async def setup_continues_after_a_timeout_and_invites_the_administrator():
+    pebble = await Pebble().start()
+    machine = Machine(pebble)
+    machine.file.write_text(PACKAGED.read_text())
+    output = await machine.ctl(f"setup DOMAIN --admin Juliet --accept-terms --address {machine.address} --timeout 0", 1)
+    assert "timed out waiting for DNS" in output and "preauth" not in output and pebble.orders() == 0, output
+    written = tomllib.loads(machine.file.read_text())
+    assert written["general"]["admins"] == [f"juliet@{machine.domain}"] and written["listen"]["metrics"] == [{"ip": "127.0.0.1"}]
+    assert "--admin" in await machine.ctl("setup DOMAIN --admin romeo", 1)
+
+    # unbound does not follow a CNAME in its local data.
+    records = re.findall(r"(?m)^  (\S+\. +3600 IN .*)$", output)
+    lab.publish(*(re.sub("CNAME .*", f"A {machine.address}", record) for record in records))
+    assert "--address" in await machine.ctl("setup DOMAIN --address 192.0.2.253 --timeout 0", 1)
+    earlier = re.search(r"preauth=(\S+)", await machine.ctl(f"setup DOMAIN --address {machine.address}"))[1]
+    result = json.loads(await machine.ctl(f"--json setup DOMAIN --address {machine.address}"))["data"]["server"]["setup"]
+    assert len(result["certificate"]["names"]) == 3 and pebble.issued() == 1
+    (invitation,) = json.loads(await machine.ctl("--json invite list"))["data"]["invite"]["list"]
+    assert (invitation["username"], invitation["uses"]) == ("juliet", 1)
+    token = result["invitation"]["page"].split("#")[1]
+    log = (machine.folder / "meerkat.log").read_text()
+    assert token != earlier and token not in log and earlier not in log
+
+    await machine.ctl("account registerUser --domain DOMAIN --username juliet --password secret")
+    assert "has an account already" in await machine.ctl(f"setup DOMAIN --address {machine.address}")

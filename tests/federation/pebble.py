@@ -1,0 +1,174 @@
+"""Pebble, Let's Encrypt's test CA, and servers that get their certificates from it."""
+import asyncio
+import base64
+import http.server
+import json
+import os
+import re
+import ssl
+import subprocess
+import threading
+import urllib.request
+from pathlib import Path
+
+import lab
+from servers import Meerkat, Postgres
+
+PROGRAM = Path(os.environ["MEERKAT_TESTS_PEBBLE"]) / "pebble"
+
+
+class Pebble:
+    def __init__(self, blocked=(), bad_nonces=5, lifetime=90 * 86400):
+        self.name, self.address = lab.new_host("pebble")
+        self.folder, self.directory = lab.FOLDER / self.name, f"https://{self.name}/dir"
+        self.folder.mkdir()
+        self.root, self._bad_nonces, pem = self.folder / "root.pem", bad_nonces, str(lab.certificate(self.name))
+        (self.folder / "pebble.json").write_text(json.dumps({"pebble": {
+            "listenAddress": f"{self.address}:443", "managementListenAddress": f"{self.address}:15000",
+            "certificate": pem, "privateKey": pem, "httpPort": 80, "tlsPort": 443, "domainBlocklist": blocked,
+            "retryAfter": {"authz": 1, "order": 1}, "profiles": {"tested": {"description": "", "validityPeriod": lifetime}},
+        }}))
+
+    async def start(self):
+        settings = {"PEBBLE_VA_NOSLEEP": "1", "PEBBLE_WFE_NONCEREJECT": str(self._bad_nonces)}
+        command = [PROGRAM, "-strict", "-config", "pebble.json", "-dnsserver", "127.0.0.1:53"]
+        self.process = lab.spawn(command, self.folder / "log", env=os.environ | settings)
+        for port in (443, 15000):
+            await lab.listens(self.address, port, lambda: self.process.poll() and self.log())
+        self.root.write_bytes(await self.manage("roots/0"))
+        return self
+
+    async def manage(self, path, body=None):
+        def send():
+            context = ssl.create_default_context(cafile=lab.CA)
+            data = body and json.dumps(body).encode()
+            with urllib.request.urlopen(f"https://{self.name}:15000/{path}", data, lab.PATIENCE, context=context) as response:
+                return response.read()
+        return await asyncio.to_thread(send)
+
+    def log(self):
+        return (self.folder / "log").read_text()
+
+    def orders(self):
+        return self.log().count("Added order")
+
+    def issued(self):
+        return self.log().count("Issued certificate")
+
+
+class Ordering(Meerkat):
+    """A server without certificate files. Its domain has no address until a check publishes one."""
+
+    def __init__(self, pebble, settings="", domain=None):
+        self.pebble = pebble
+        super().__init__(settings, domain=domain or f"chat.{lab.new_host('zone')[0]}", pem="none")
+
+    def configure(self, settings):
+        super().configure(settings)
+        file, at = self.folder / "meerkat.toml", f'ip = "{self.address}"'
+        text = re.sub(r"(?m)^(tls\.certificates|listen\.http) = .*\n", "", file.read_text())
+        file.write_text(f"""{text}
+listen.http = [{{ {at}, port = 80, redirect = true }}, {{ {at}, port = 5443, tls = "direct" }}]
+tls.acme.enabled = true
+tls.acme.directory = "{self.pebble.directory}"
+tls.acme.ca = "{lab.CA}"
+""")
+
+    def publish(self, *labels):
+        lab.publish(*(f"{label}{self.domain}. A {self.address}" for label in labels))
+
+    async def status(self):
+        return next(one for one in await self.data("certificate list") if one["source"] == "acme")
+
+    async def until_status(self, holds, seconds=lab.PATIENCE):
+        async def check():
+            return holds(status := await self.status()) and status
+        return await lab.until(check, self.log, seconds)
+
+    async def shown(self):
+        """The certificate of a handshake that verifies with Pebble's root, in PEM; None while there is none."""
+        context = ssl.create_default_context(cafile=self.pebble.root)
+        try:
+            _, writer = await asyncio.open_connection(self.address, 5443, ssl=context, server_hostname=self.domain)
+        except ssl.SSLCertVerificationError:
+            return None
+        der = writer.get_extra_info("ssl_object").getpeercert(binary_form=True)
+        writer.close()
+        return ssl.DER_cert_to_PEM_cert(der)
+
+    async def until_shown(self, other_than=None, seconds=lab.PATIENCE):
+        async def check():
+            return (shown := await self.shown()) != other_than and shown
+        return await lab.until(check, self.log, seconds)
+
+    async def findings(self):
+        tool = [self.command[0].with_name("meerkatctl"), "--socket", self.folder / "data/ctl.sock", "--json", "doctor"]
+        output = (await asyncio.to_thread(subprocess.run, tool, capture_output=True)).stdout
+        found = json.loads(output)["data"]["server"]["doctor"]["findings"]
+        return [(one["level"], one["seen"]) for one in found if one["check"].startswith("acme")]
+
+    async def metric(self, name):
+        _, _, page = await get(self.address, 9100, "/metrics")
+        return float(re.search(rf"(?m)^{name}(?:{{.*}})? (\S+)$", page)[1])
+
+
+async def cluster(pebble, settings):
+    """Three nodes that have not started. `settings` maps a node's index to its lines."""
+    first = Ordering(pebble)
+    nodes = [first, Ordering(pebble, domain=first.domain), Ordering(pebble, domain=first.domain)]
+    database, seeds = await Postgres().start(), [f"{node.address}:4369" for node in nodes]
+    for index, node in enumerate(nodes):
+        node.configure(f'{database.settings}tls.seal_key = "the seal key of the lab"\n{settings(index)}\n'
+                       f'cluster = {{ node = "meerkat@{node.address}", listen = "{node.address}:4369", seeds = {seeds}, '
+                       f'cookie = "the cookie of the lab" }}')
+    return nodes
+
+
+class DnsHook:
+    """lego's httpreq protocol in front of unbound. Requests to /present wait while `is_open` is cleared."""
+
+    def __init__(self):
+        name, address = lab.new_host("hook")
+        self.url, self.requests, self.is_open = f"http://lego:p%40ss@{name}:8053", [], threading.Event()
+        self.is_open.set()
+        hook = self
+
+        class Handler(http.server.BaseHTTPRequestHandler):
+            def do_POST(self):
+                record = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+                is_authorized = self.headers["Authorization"] == f"Basic {base64.b64encode(b'lego:p@ss').decode()}"
+                if is_authorized:
+                    hook.handle(self.path, record["fqdn"], record["value"])
+                self.send_response(200 if is_authorized else 401)
+                self.send_header("Content-Length", "0")
+                self.end_headers()
+
+            def log_message(self, *_):
+                pass
+
+        server = http.server.ThreadingHTTPServer((address, 8053), Handler)
+        # A killed node does not read its response.
+        server.handle_error = lambda *_: None
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        lab.CLEANUP.get().callback(server.shutdown)
+
+    def handle(self, path, name, value):
+        self.requests.append((path, name))
+        if path.endswith("/present"):
+            self.is_open.wait(lab.PATIENCE)
+            lab.publish(f'{name} TXT "{value}"')
+        else:
+            lab.shell(f"unbound-control -c unbound-127.0.0.1.conf local_data_remove {name}")
+
+
+async def get(address, port, path, host="unknown.example"):
+    """The status, the head and the body."""
+    reader, writer = await asyncio.open_connection(address, port)
+    writer.write(f"GET {path} HTTP/1.0\r\nHost: {host}\r\n\r\n".encode())
+    head, _, body = (await reader.read()).decode().partition("\r\n\r\n")
+    writer.close()
+    return int(head.split()[1]), head, body
+
+
+def public_key(certificate):
+    return lab.shell("openssl x509 -noout -pubkey", certificate)
