@@ -115,6 +115,7 @@ async fn shared(store: Arc<dyn Store>, contacts: u64, reads: u64) {
     let redis = RedisServer::start(Kind::Plain);
     let cache = Redis::open(Options {
         url: RedisUrl::parse(&redis.url()).expect("a URL"),
+        sentinels: None,
         authority: None,
         cluster: false,
         timeout: Duration::from_secs(1),

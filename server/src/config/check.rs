@@ -3,6 +3,7 @@
 mod acme;
 mod clients;
 mod s3;
+mod service_logins;
 
 use std::net::IpAddr;
 
@@ -28,6 +29,7 @@ pub(super) fn check(config: &Config, tree: &Node) -> Vec<Problem> {
     check.storage(config);
     check.kafka(config);
     check.redis(config);
+    check.logins(config);
     check.upload(config);
     check.s3(config);
     check.cold(config);

@@ -31,6 +31,7 @@ pub fn well_known(config: &Config) -> Vec<&'static str> {
     let urls = [
         ("storage.postgres.url", storage.postgres.url.as_ref()),
         ("storage.redis.url", storage.redis.url.as_ref()),
+        ("storage.redis.sentinel_url", storage.redis.sentinel_url.as_ref()),
     ];
     for (key, url) in urls {
         if url.is_some_and(is_well_known_url) {
@@ -39,8 +40,9 @@ pub fn well_known(config: &Config) -> Vec<&'static str> {
     }
     let endpoint = storage.s3.endpoint.as_ref().map(ToString::to_string).unwrap_or_default();
     let host = endpoint.split_once("://").map_or("", |(_, host)| host);
-    let is_known = |secret: &Secret| is_well_known(secret.reveal());
-    if storage.s3.secret_key.as_ref().is_some_and(is_known) && !is_this_machine(host) {
+    if storage.s3.key_pair().is_some_and(|(_, secret_key)| is_well_known(secret_key))
+        && !is_this_machine(host)
+    {
         keys.push("storage.s3.secret_key");
     }
     keys

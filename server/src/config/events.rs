@@ -4,7 +4,7 @@ use std::fmt;
 use std::path::PathBuf;
 use std::str::FromStr;
 
-use super::values::Secret;
+use super::values::{Secret, Uri};
 use super::words::words;
 use crate::storage::events::Topic;
 
@@ -17,12 +17,19 @@ settings! {
         restart tls: bool = false;
         /// The authorities whose certificates brokers may have, PEM. Absent: the system's.
         restart ca: Option<PathBuf> = None, like "\"/etc/meerkat/kafka-ca.pem\"";
-        /// How the server proves who it is: "PLAIN", "SCRAM-SHA-256" or "SCRAM-SHA-512". Absent: it does not.
+        /// A client certificate for mutual TLS, PEM, followed by its intermediate certificates.
+        restart certificate: Option<PathBuf> = None, like "\"/etc/meerkat/kafka.crt\"";
+        /// The private key of that certificate, PEM, without a passphrase.
+        restart key: Option<PathBuf> = None, like "\"/etc/meerkat/kafka.key\"";
+        /// The SASL mechanism: "PLAIN", "SCRAM-SHA-256" or "SCRAM-SHA-512" (with `username` and `password`),
+        /// "OAUTHBEARER" (with `oauth`), or "AWS_MSK_IAM" (with the AWS credential chain). Default: no SASL.
         restart sasl: Option<KafkaSasl> = None, like "\"SCRAM-SHA-512\"";
-        /// Its name.
+        /// The user name for PLAIN and SCRAM.
         restart username: String = String::new();
-        /// Its password.
+        /// The password for PLAIN and SCRAM.
         restart password: Option<Secret> = None, like "\"***\"";
+        /// The region for "AWS_MSK_IAM". Default: the region in the brokers' names, or else `AWS_REGION`.
+        restart aws_region: Option<String> = None, like "\"eu-central-1\"";
         /// How events are compressed on their way: "none", "lz4" or "zstd". What it spares in traffic it costs in CPU.
         restart compression: Compression = Compression::None;
         /// The largest event that the brokers take (their `message.max.bytes`). A larger one is sent without its
@@ -33,6 +40,48 @@ settings! {
         restart buffer_events: u32 = 20_000, in 100..=10_000_000;
         /// What the topics are called. An empty name: that kind is not sent.
         section topics: KafkaTopics = KafkaTopics::default();
+        /// The source of tokens for `sasl = "OAUTHBEARER"`: either `token_url` or `token_path`.
+        section oauth: KafkaOauth = KafkaOauth::default();
+    }
+}
+
+impl Kafka {
+    /// Whether the SASL mechanism needs `username` and `password`.
+    pub fn uses_password(&self) -> bool {
+        matches!(self.sasl, Some(KafkaSasl::Plain | KafkaSasl::ScramSha256 | KafkaSasl::ScramSha512))
+    }
+
+    /// `aws_region`, or the region in a name such as "b-1.chat.a1b2c3.c2.kafka.eu-central-1.amazonaws.com".
+    pub fn msk_region(&self) -> Option<String> {
+        let of_brokers = || {
+            self.brokers.iter().find_map(|broker| {
+                let (name, _) = broker.0.split_once(".amazonaws.com")?;
+                let (service, region) = name.rsplit_once('.')?;
+                (service.ends_with(".kafka") || service.ends_with(".kafka-serverless"))
+                    .then(|| region.to_owned())
+            })
+        };
+        self.aws_region.clone().filter(|region| !region.is_empty()).or_else(of_brokers)
+    }
+}
+
+settings! {
+    /// The source of tokens for `sasl = "OAUTHBEARER"`: either `token_url` or `token_path`.
+    pub struct KafkaOauth {
+        /// The token endpoint of an OAuth 2.0 provider, for the client credentials grant.
+        restart token_url: Option<Uri> = None, like "\"https://login.example.com/oauth2/token\"";
+        /// The client's ID at that provider.
+        restart client_id: String = String::new();
+        /// The client's secret.
+        restart client_secret: Option<Secret> = None, like "\"***\"";
+        /// The scopes to request, separated by spaces.
+        restart scope: Option<String> = None, like "\"kafka\"";
+        /// The audience to request, if the provider needs one.
+        restart audience: Option<String> = None, like "\"kafka\"";
+        /// The CAs to trust for the token endpoint, PEM. Default: the system's.
+        restart ca: Option<PathBuf> = None, like "\"/etc/meerkat/login-ca.pem\"";
+        /// A file with a token, such as a Kubernetes service account token. It is read again every minute.
+        restart token_path: Option<PathBuf> = None, like "\"/var/run/secrets/kafka/token\"";
     }
 }
 
@@ -92,6 +141,8 @@ words! {
         Plain = "PLAIN",
         ScramSha256 = "SCRAM-SHA-256",
         ScramSha512 = "SCRAM-SHA-512",
+        OauthBearer = "OAUTHBEARER",
+        AwsMskIam = "AWS_MSK_IAM",
     }
 }
 

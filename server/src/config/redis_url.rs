@@ -14,9 +14,24 @@ pub struct RedisUrl {
 }
 
 const PORT: u16 = 6379;
+const SENTINEL_PORT: u16 = 26379;
 
 impl RedisUrl {
     pub fn parse(url: &str) -> Option<RedisUrl> {
+        RedisUrl::with_default_port(url, PORT)
+    }
+
+    /// The URL of `storage.redis.sentinel_url`. A Sentinel has no databases.
+    pub fn of_sentinels(url: &str) -> Option<RedisUrl> {
+        RedisUrl::with_default_port(url, SENTINEL_PORT).filter(|url| url.database == 0)
+    }
+
+    /// "HOST:PORT, HOST:PORT", for the operator.
+    pub fn addresses(&self) -> String {
+        self.servers.iter().map(|(host, port)| format!("{host}:{port}")).collect::<Vec<_>>().join(", ")
+    }
+
+    fn with_default_port(url: &str, port: u16) -> Option<RedisUrl> {
         let (scheme, rest) = url.split_once("://")?;
         let tls = match scheme {
             "redis" => false,
@@ -31,7 +46,7 @@ impl RedisUrl {
             None => (None, None),
             Some((user, password)) => (word(user)?, word(password)?),
         };
-        let servers: Option<Vec<(String, u16)>> = servers.split(',').map(server).collect();
+        let servers: Option<Vec<(String, u16)>> = servers.split(',').map(|text| server(text, port)).collect();
         Some(RedisUrl { tls, user, password, servers: servers?, database })
     }
 }
@@ -43,7 +58,7 @@ fn word(text: &str) -> Option<Option<String>> {
 }
 
 /// `HOST`, `HOST:PORT`, or likewise with an IPv6 address in brackets.
-fn server(text: &str) -> Option<(String, u16)> {
+fn server(text: &str, default_port: u16) -> Option<(String, u16)> {
     let (host, port) = match text.strip_prefix('[').map(|rest| rest.split_once(']')) {
         Some(Some((host, ""))) => (host, None),
         Some(Some((host, port))) => (host, Some(port.strip_prefix(':')?)),
@@ -54,7 +69,7 @@ fn server(text: &str) -> Option<(String, u16)> {
     if host.is_empty() || host.contains(odd) {
         return None;
     }
-    let port = port.map_or(Some(PORT), |port| port.parse().ok().filter(|port| *port != 0))?;
+    let port = port.map_or(Some(default_port), |port| port.parse().ok().filter(|port| *port != 0))?;
     Some((host.to_owned(), port))
 }
 

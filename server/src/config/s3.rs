@@ -16,9 +16,11 @@ settings! {
         restart client_endpoint: Option<Uri> = None, like "\"https://s3.example.com\"";
         /// The bucket. The server does not make it.
         restart bucket: Option<String> = None, like "\"meerkat\"";
-        /// The region that requests are signed for.
-        restart region: String = "us-east-1".to_owned();
-        /// The key that requests are signed with. It needs PutObject, GetObject, DeleteObject and ListBucket.
+        /// The region that requests are signed for. Default: "us-east-1"; without `access_key`, `AWS_REGION` or the
+        /// region of the AWS profile comes first.
+        restart region: Option<String> = None, like "\"us-east-1\"";
+        /// The key that requests are signed with. It needs PutObject, GetObject, DeleteObject and ListBucket. Default:
+        /// the AWS credential chain (environment, profile, web identity, container credentials, EC2 instance role).
         restart access_key: Option<String> = None, like "\"AKIA...\"";
         /// Its secret.
         restart secret_key: Option<Secret> = None, like "\"...\"";
@@ -38,6 +40,14 @@ settings! {
         restart public_url: Option<Uri> = None, like "\"https://cdn.example.com\"";
         /// How long S3 may take to answer, and to take or give the next bytes.
         restart wait_seconds: u32 = 10, in 1..=300;
+    }
+}
+
+impl S3 {
+    /// The access key and its secret, if both are set. An empty value counts as unset.
+    pub fn key_pair(&self) -> Option<(&str, &str)> {
+        let keys = self.access_key.as_deref().zip(self.secret_key.as_ref().map(Secret::reveal));
+        keys.filter(|(access_key, secret_key)| !access_key.is_empty() && !secret_key.is_empty())
     }
 }
 

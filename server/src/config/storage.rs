@@ -174,6 +174,11 @@ settings! {
         restart authority: Option<PathBuf> = None, like "\"/etc/meerkat/redis-ca.pem\"";
         /// Whether it is a Redis Cluster.
         restart cluster: bool = false;
+        /// The Redis Sentinels that monitor the primary, as "redis://USER:PASSWORD@ONE:26379,TWO:26379"; "rediss://" for
+        /// TLS. The host in `url` is then the primary's name at the Sentinels: "redis://USER:PASSWORD@mymaster".
+        restart sentinel_url: Option<Secret> = None, like "\"redis://one:26379,two:26379,three:26379\"";
+        /// The password of the Sentinels, if it is not in `sentinel_url`.
+        restart sentinel_password: Option<Secret> = None, like "\"secret\"";
         /// How long one answer may take. After that the database is asked.
         restart timeout_ms: u32 = 5, in 1..=1_000;
         /// How long an account is kept.

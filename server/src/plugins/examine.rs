@@ -65,9 +65,19 @@ async fn s3(config: &Config) -> Vec<Finding> {
         Ok(bucket) => bucket,
         Err(error) => return vec![Finding::failed("s3", error.to_string(), remedy)],
     };
+    let is_direct = config.storage.s3.put == crate::config::S3Put::Direct;
+    let url_seconds = if is_direct { config.modules.upload.slot_seconds.into() } else { 0 };
+    let credentials = bucket.examine_credentials(std::time::Duration::from_secs(url_seconds)).await;
+    let mut findings = Vec::from_iter(credentials);
+    if findings.iter().any(|finding| finding.level == crate::storage::Level::Failed) {
+        return findings;
+    }
     let tried = match crate::storage::blobs::try_out(&bucket).await {
         Ok(tried) => tried,
-        Err(error) => return vec![Finding::failed("s3", error.to_string(), remedy)],
+        Err(error) => {
+            findings.push(Finding::failed("s3", error.to_string(), remedy));
+            return findings;
+        }
     };
     let seen = format!(
         "{}: written in {:.1} ms, read in {:.1} ms and removed",
@@ -75,7 +85,7 @@ async fn s3(config: &Config) -> Vec<Finding> {
         tried.put.as_secs_f64() * 1e3,
         tried.get.as_secs_f64() * 1e3
     );
-    let mut findings = vec![Finding::ok("s3", seen)];
+    findings.push(Finding::ok("s3", seen));
     findings.extend(bucket.examine().await);
     findings
 }

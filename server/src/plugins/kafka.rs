@@ -9,6 +9,11 @@
 
 mod context;
 pub mod examine;
+mod login;
+#[cfg(feature = "s3")]
+mod msk;
+mod oauth;
+mod token;
 mod words;
 
 use std::path::PathBuf;
@@ -26,6 +31,9 @@ use crate::storage::{Fut, Operation, Plugin, StoreObserver, watched};
 use crate::tls::CertificateFault;
 use crate::tls::pem::{self, PemContent};
 use context::{Connections, Kept, Loose, State, Window};
+pub use login::{ClientCertificate, Sasl};
+pub use token::TokenSource;
+use token::Tokens;
 
 /// How long a full queue is waited for before it is tried again.
 const QUEUE_WAIT: Duration = Duration::from_millis(5);
@@ -43,8 +51,8 @@ pub struct Options {
     pub topics: Vec<(Topic, Option<String>)>,
     pub tls: bool,
     pub ca: Option<PathBuf>,
-    /// Mechanism, name and password.
-    pub sasl: Option<(&'static str, String, String)>,
+    pub certificate: Option<ClientCertificate>,
+    pub sasl: Option<Sasl>,
     pub compression: &'static str,
     pub max_event_bytes: usize,
     pub buffer_events: usize,
@@ -53,6 +61,8 @@ pub struct Options {
 
 pub struct Kafka {
     options: Options,
+    /// The settings that all clients share, with the contents of their files.
+    settings: ClientConfig,
     state: Arc<State>,
     /// `None` after a fault that only a new one gets over. A plain lock: no section of it waits for anything.
     kept: Mutex<Option<Arc<ThreadedProducer<Kept>>>>,
@@ -72,12 +82,18 @@ impl Kafka {
         {
             return Err(format!("{} (storage.kafka.ca) {fault}", ca.display()));
         }
-        let state = Arc::new(State::new(&options));
+        let settings = settings(&options)?;
+        let tokens = match &options.sasl {
+            Some(Sasl::Token(source)) => Some(Tokens::new(source).map_err(|error| error.to_string())?),
+            _ => None,
+        };
+        let state = Arc::new(State::new(&options, tokens));
         let context = Loose { state: state.clone(), connections: Connections::new(&options.watch) };
-        let loose = loose_settings(&options).create_with_context(context);
+        let loose = loose_settings(settings.clone(), &options).create_with_context(context);
         let loose = loose.map_err(|error| words::unusable(&options.brokers, &error))?;
         let kafka = Kafka {
             options,
+            settings,
             state,
             kept: Mutex::new(None),
             window: Arc::default(),
@@ -102,7 +118,7 @@ impl Kafka {
         self.drop_apart(kept.take());
         let connections = Connections::new(&self.options.watch);
         let context = Kept { state: self.state.clone(), window: self.window.clone(), connections };
-        let producer = kept_settings(&self.options).create_with_context(context);
+        let producer = kept_settings(self.settings.clone()).create_with_context(context);
         let producer = producer.map_err(|error| words::unusable(&self.options.brokers, &error))?;
         Ok(kept.insert(Arc::new(producer)).clone())
     }
@@ -244,7 +260,7 @@ impl EventStream for Kafka {
     }
 }
 
-fn settings(options: &Options) -> ClientConfig {
+fn settings(options: &Options) -> Result<ClientConfig, String> {
     let mut settings = ClientConfig::new();
     let protocol = match (options.tls, options.sasl.is_some()) {
         (false, false) => "plaintext",
@@ -277,16 +293,17 @@ fn settings(options: &Options) -> ClientConfig {
             Err(_) => settings.set("ssl.ca.location", ca.to_string_lossy()),
         };
     }
-    if let Some((mechanism, username, password)) = &options.sasl {
-        settings.set("sasl.mechanism", *mechanism).set("sasl.username", username);
-        settings.set("sasl.password", password);
+    if let Some(certificate) = &options.certificate {
+        certificate.apply(&mut settings)?;
     }
-    settings
+    if let Some(sasl) = &options.sasl {
+        sasl.apply(&mut settings);
+    }
+    Ok(settings)
 }
 
 /// It never gives up by itself: what it has is in the outbox too, and the queue is as long as one batch.
-fn kept_settings(options: &Options) -> ClientConfig {
-    let mut settings = settings(options);
+fn kept_settings(mut settings: ClientConfig) -> ClientConfig {
     settings.set("enable.idempotence", "true").set("enable.gapless.guarantee", "true");
     settings.set("message.timeout.ms", "0");
     settings
@@ -294,8 +311,7 @@ fn kept_settings(options: &Options) -> ClientConfig {
 
 /// Not idempotent: such a producer may stop for good at a fault of a broker, and what this one has may be lost or come
 /// twice. One request at a time keeps its order.
-fn loose_settings(options: &Options) -> ClientConfig {
-    let mut settings = settings(options);
+fn loose_settings(mut settings: ClientConfig, options: &Options) -> ClientConfig {
     settings
         .set("enable.idempotence", "false")
         .set("max.in.flight.requests.per.connection", "1")

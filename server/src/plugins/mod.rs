@@ -1,6 +1,8 @@
 //! The stores that `storage.main` may choose. They depend on `storage` and on nothing else of the
 //! server.
 
+#[cfg(feature = "s3")]
+mod aws;
 #[cfg(feature = "sqlite")]
 pub mod backup;
 #[cfg(any(feature = "sqlite", feature = "postgres"))]
@@ -103,15 +105,13 @@ fn kafka_options(config: &Config, watch: Arc<dyn StoreObserver>) -> kafka::Optio
     let settings = &config.storage.kafka;
     let brokers: Vec<String> = settings.brokers.iter().map(|broker| broker.to_string()).collect();
     let topics = settings.topics.all();
-    let password = settings.password.as_ref().map(|password| password.reveal().to_owned());
     kafka::Options {
         brokers: brokers.join(","),
         topics: topics.into_iter().map(|(topic, name)| (topic, name.name().map(str::to_owned))).collect(),
         tls: settings.tls,
         ca: settings.ca.clone(),
-        sasl: settings
-            .sasl
-            .map(|sasl| (sasl.as_str(), settings.username.clone(), password.unwrap_or_default())),
+        certificate: kafka::ClientCertificate::configured(settings),
+        sasl: kafka::Sasl::configured(settings),
         compression: settings.compression.as_str(),
         max_event_bytes: settings.max_event_bytes as usize,
         buffer_events: settings.buffer_events as usize,
@@ -168,8 +168,16 @@ fn redis_options(
     if let Some(password) = &settings.password {
         url.password = Some(password.reveal().to_owned());
     }
+    let unknown = || StoreError::Unavailable("storage.redis.sentinel_url is not understood".to_owned());
+    let sentinels =
+        settings.sentinel_url.as_ref().map(|url| RedisUrl::of_sentinels(url.reveal()).ok_or_else(unknown));
+    let mut sentinels = sentinels.transpose()?;
+    if let (Some(sentinels), Some(password)) = (&mut sentinels, &settings.sentinel_password) {
+        sentinels.password = Some(password.reveal().to_owned());
+    }
     Ok(Some(redis::Options {
         url,
+        sentinels,
         authority: settings.authority.as_deref().map(redis::Redis::authority).transpose()?,
         cluster: settings.cluster,
         timeout: Duration::from_millis(settings.timeout_ms.into()),

@@ -1,4 +1,4 @@
-//! The cache that nodes share, in a Redis server or a Redis Cluster (7 or later).
+//! The cache that nodes share, in a Redis server, the primary that Sentinel names, or a Redis Cluster (7 or later).
 //!
 //! Every answer has `timeout_ms`. After a few that did not come in time it is left alone, and a ping every tenth of a
 //! second tells when it is well again; likewise when the connection broke.
@@ -6,6 +6,7 @@
 pub mod examine;
 mod link;
 mod scripts;
+mod sentinel;
 
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
@@ -27,8 +28,11 @@ use crate::storage::cache::{
 use crate::storage::{Operation, StoreError, StoreObserver, watched};
 use crate::tls::pem::{self, PemContent};
 use link::Link;
+use sentinel::Sentinels;
 
 const PING_EVERY: Duration = Duration::from_millis(100);
+/// How often the Sentinels are asked whether the primary has changed.
+const FOLLOW_EVERY: Duration = Duration::from_secs(1);
 /// Between two attempts to connect.
 const RETRY_LEAST: Duration = Duration::from_millis(50);
 const RETRY_MOST: Duration = Duration::from_secs(1);
@@ -43,7 +47,9 @@ const CLEARED_AT_ONCE: usize = 500;
 
 #[derive(Clone)]
 pub struct Options {
+    /// With `sentinels`, its host is the primary's name there.
     pub url: RedisUrl,
+    pub sentinels: Option<RedisUrl>,
     /// Certificate authorities in PEM, instead of the system's.
     pub authority: Option<Vec<u8>>,
     pub cluster: bool,
@@ -72,6 +78,18 @@ struct Scripts {
     failures: Script,
 }
 
+impl Options {
+    /// The configured servers, for the operator.
+    fn place(&self) -> String {
+        match (&self.sentinels, self.url.servers.first()) {
+            (Some(sentinels), Some((name, _))) => {
+                format!("the primary {name} of the Sentinels {}", sentinels.addresses())
+            }
+            _ => self.url.addresses(),
+        }
+    }
+}
+
 impl Redis {
     /// Connects in the background, and again whenever the connection breaks.
     pub fn open(options: Options) -> Arc<Redis> {
@@ -91,6 +109,9 @@ impl Redis {
             lost: Notify::new(),
         });
         tokio::spawn(keep(Arc::downgrade(&redis)));
+        if let Some(sentinels) = Sentinels::of(&redis.options) {
+            tokio::spawn(follow(Arc::downgrade(&redis), sentinels));
+        }
         redis
     }
 
@@ -104,8 +125,7 @@ impl Redis {
 
     /// Where it is, for people.
     fn place(&self) -> String {
-        let servers = self.options.url.servers.iter().map(|(host, port)| format!("{host}:{port}"));
-        format!("Redis at {} (storage.redis.url)", servers.collect::<Vec<_>>().join(", "))
+        format!("Redis at {} (storage.redis.url)", self.options.place())
     }
 
     fn account_key(&self, key: &str) -> String {
@@ -308,7 +328,8 @@ async fn keep(redis: Weak<Redis>) {
             let connecting = Link::connect(&redis.options, &scripts);
             match watched(&watch, Operation::RedisConnect, connecting).await {
                 Ok(link) => {
-                    tracing::info!("{} is there", redis.place());
+                    let (host, port) = &link.address;
+                    tracing::info!(%host, port, "{} is there", redis.place());
                     redis.slow.store(0, Ordering::Relaxed);
                     redis.rests.store(false, Ordering::Relaxed);
                     redis.link.store(Some(Arc::new(link)));
@@ -345,6 +366,32 @@ async fn keep(redis: Weak<Redis>) {
         }
         let lost = async { redis.lost.notified().await };
         let _ = tokio::time::timeout(PING_EVERY, lost).await;
+    }
+}
+
+/// Drops the connection after a failover. The old primary may still be reachable and accept writes, so an error on
+/// the connection cannot be relied on. While no Sentinel answers, the connection is kept.
+async fn follow(redis: Weak<Redis>, mut sentinels: Sentinels) {
+    let mut is_failing = false;
+    loop {
+        tokio::time::sleep(FOLLOW_EVERY).await;
+        let Some(redis) = redis.upgrade() else { return };
+        let Some(link) = redis.link.load_full() else { continue };
+        let primary = sentinels.primary().await;
+        let was_failing = std::mem::replace(&mut is_failing, primary.is_err());
+        match primary {
+            Ok(address) if address != link.address => {
+                redis.give_up(&link, &format!("the primary is now {}:{}", address.0, address.1));
+                continue;
+            }
+            Err(error) if !was_failing => {
+                tracing::warn!(error, "failed to query Redis Sentinel; keeping the current primary");
+            }
+            _ => {}
+        }
+        if link.has_new_history().await {
+            redis.give_up(&link, "its replication ID has changed");
+        }
     }
 }
 

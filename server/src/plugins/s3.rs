@@ -12,6 +12,7 @@ mod bucket;
 mod connection;
 mod failure;
 mod health;
+mod keys;
 mod options;
 mod sending;
 
@@ -24,11 +25,12 @@ use aws_sdk_s3::operation::delete_object::builders::DeleteObjectFluentBuilder;
 use aws_sdk_s3::primitives::{ByteStream, SdkBody};
 use futures_util::stream;
 use tokio::runtime::Handle;
-use tokio::time::{Instant, timeout};
+use tokio::time::{Instant, timeout, timeout_at};
 
 use crate::storage::*;
 use failure::{Failure, Named};
 use health::Known;
+use keys::Keys;
 pub use options::{Options, Put, Read};
 
 /// Seconds until it is tried (again) to remove what came of a put that failed, or was given up.
@@ -39,6 +41,7 @@ const PAGE: i32 = 1_000;
 pub struct S3 {
     options: Options,
     named: Named,
+    keys: Keys,
     client: Client,
     /// Signs URLs for clients; it sends nothing.
     signer: Client,
@@ -48,12 +51,18 @@ pub struct S3 {
 impl S3 {
     /// Nothing is asked of S3 yet.
     pub fn open(options: Options) -> Result<S3, StoreError> {
-        let named = Named::new(&options);
         let connector = connection::connector(&options)?;
-        let client = connection::client(&options, options.endpoint.as_deref(), connector.clone());
+        let keys = Keys::new(&options, &connector);
+        let named = Named::new(&options, keys.chain().cloned());
+        let client = connection::client(&options, &keys, options.endpoint.as_deref(), connector.clone());
         let seen = options.client_endpoint.as_deref().or(options.endpoint.as_deref());
-        let signer = connection::client(&options, seen, connector);
-        Ok(S3 { options, named, client, signer, known: Known::default() })
+        let signer = connection::client(&options, &keys, seen, connector);
+        Ok(S3 { options, named, keys, client, signer, known: Known::default() })
+    }
+
+    /// Names the source of the credentials, unless they are configured. `url_lifetime`: what presigned URLs should last.
+    pub async fn examine_credentials(&self, url_lifetime: Duration) -> Option<Finding> {
+        self.keys.examine(url_lifetime, self.options.wait).await
     }
 
     fn key(&self, name: &BlobName) -> String {
@@ -77,12 +86,27 @@ impl S3 {
         begun: Instant,
         sent: impl Future<Output = Result<T, SdkError<E>>>,
     ) -> Result<T, Failure> {
-        let answer = match timeout(wait, sent).await {
+        let deadline = Instant::now() + wait;
+        // Half of the time is left for the request, in case the old credentials have to do.
+        self.until_signable(operation, begun, wait / 2).await?;
+        let answer = match timeout_at(deadline, sent).await {
             Ok(answer) => answer.map_err(|error| self.named.failure(operation.as_str(), &error)),
             Err(_) => Err(self.named.silent(operation.as_str(), wait)),
         };
         self.ended(operation, begun, answer.as_ref().err());
         answer
+    }
+
+    async fn until_signable(
+        &self,
+        operation: Operation,
+        begun: Instant,
+        wait: Duration,
+    ) -> Result<(), Failure> {
+        let Err(error) = self.keys.until_ready(wait).await else { return Ok(()) };
+        let failure = self.named.unsigned(operation.as_str(), &error);
+        self.ended(operation, begun, Some(&failure));
+        Err(failure)
     }
 
     fn ended(&self, operation: Operation, begun: Instant, failure: Option<&Failure>) {
@@ -100,6 +124,8 @@ impl S3 {
         content: Content,
     ) -> Result<(), PutError> {
         let begun = Instant::now();
+        let signable = self.until_signable(Operation::S3Put, begun, self.options.wait).await;
+        signable.map_err(|failure| PutError::Store(failure.error))?;
         let (pump, body) = sending::channel(content, size, self.options.wait);
         let put = self.client.put_object().bucket(&self.options.bucket).key(self.key(name));
         let put = put.content_length(size as i64).set_content_type(shown.media_type.clone());

@@ -76,6 +76,8 @@ impl Chosen {
         let others = others.with_target("openraft", level.min(LevelFilter::ERROR));
         // Its interface logs each error that it returns, those of a planned stop too; the caller knows which matter.
         let others = others.with_target("openraft::raft::", LevelFilter::OFF);
+        // It logs a malformed token in full; `plugins/aws.rs` reports its failures.
+        let others = others.with_target("aws_config", LevelFilter::OFF);
         others.with_targets(own).with_targets(named)
     }
 }

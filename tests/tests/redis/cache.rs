@@ -23,6 +23,7 @@ fn open(url: &str, cluster: bool, authority: Option<&RedisServer>) -> Arc<Redis>
 fn options(url: &str, cluster: bool, authority: Option<&RedisServer>) -> Options {
     Options {
         url: RedisUrl::parse(url).expect("a URL"),
+        sentinels: None,
         authority: authority.map(|server| std::fs::read(server.authority()).expect("reads")),
         cluster,
         // These tests are about what is answered; those of time limits are elsewhere.
@@ -259,6 +260,7 @@ async fn a_paused_redis_costs_little_time() {
     let url = RedisUrl::parse(&server.url()).expect("a URL");
     let redis = Redis::open(Options {
         url,
+        sentinels: None,
         authority: None,
         cluster: false,
         timeout: Duration::from_millis(20),

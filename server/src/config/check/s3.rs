@@ -28,15 +28,15 @@ impl Check<'_> {
             (false, true) => "modules.mam.cold.store = \"s3\"",
             (false, false) => "storage.s3.bucket",
         };
-        let keys = [
-            ("storage.s3.bucket", s3.bucket.as_deref()),
-            ("storage.s3.access_key", s3.access_key.as_deref()),
-            ("storage.s3.secret_key", s3.secret_key.as_ref().map(Secret::reveal)),
-        ];
-        for (key, value) in keys {
-            if value.is_none_or(str::is_empty) {
-                self.fault(key.into(), Fault::Needed { by });
-            }
+        let is_set = |value: Option<&str>| value.is_some_and(|value| !value.is_empty());
+        if !is_set(s3.bucket.as_deref()) {
+            self.fault("storage.s3.bucket".into(), Fault::Needed { by });
+        }
+        let (access_key, secret_key) = ("storage.s3.access_key", "storage.s3.secret_key");
+        match (is_set(s3.access_key.as_deref()), is_set(s3.secret_key.as_ref().map(Secret::reveal))) {
+            (true, false) => self.fault(secret_key.into(), Fault::Needed { by: access_key }),
+            (false, true) => self.fault(access_key.into(), Fault::Needed { by: secret_key }),
+            _ => {}
         }
         if has_uploads && upload.max_file_bytes > S3_OBJECT_BYTES {
             let fault = Fault::MoreThan { other: "what S3 takes at once", value: S3_OBJECT_BYTES };

@@ -122,13 +122,11 @@ fn a_place_for_uploads_that_is_no_url_and_a_port_of_http_that_is_taken() {
 
 #[cfg(feature = "s3")]
 #[test]
-fn a_bucket_that_lacks_its_keys_or_sends_clients_where_there_is_no_tls() {
+fn a_bucket_that_lacks_its_name_or_sends_clients_where_there_is_no_tls() {
     assert_eq!(
         complaints("[modules.upload]\nstore = \"s3\"\nmax_file_bytes = 9_000_000_000\n", &[]),
         [
             "m.toml:1: storage.s3.bucket: is needed for modules.upload.store = \"s3\"",
-            "m.toml:1: storage.s3.access_key: is needed for modules.upload.store = \"s3\"",
-            "m.toml:1: storage.s3.secret_key: is needed for modules.upload.store = \"s3\"",
             "m.toml:3: modules.upload.max_file_bytes: must not be more than what S3 takes at once, which is 5368709120",
         ]
     );

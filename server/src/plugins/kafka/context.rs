@@ -1,10 +1,12 @@
 //! What the driver's threads tell: the outcome of each event, and how the brokers fare.
 
+use std::error::Error;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::Instant;
 
 use parking_lot::Mutex;
+use rdkafka::client::OAuthToken;
 use rdkafka::config::RDKafkaLogLevel;
 use rdkafka::error::{KafkaError, RDKafkaErrorCode};
 use rdkafka::message::DeliveryResult;
@@ -12,7 +14,8 @@ use rdkafka::producer::ProducerContext;
 use rdkafka::{ClientContext, Statistics};
 use tokio::sync::Notify;
 
-use super::{Options, words};
+use super::token::Tokens;
+use super::{Options, Sasl, words};
 use crate::storage::events::{StreamStatus, Topic};
 use crate::storage::{InState, Operation, Plugin, Pooled, StoreObserver};
 
@@ -20,16 +23,25 @@ use crate::storage::{InState, Operation, Plugin, Pooled, StoreObserver};
 pub struct State {
     brokers: String,
     topics: Vec<(Topic, Option<String>)>,
+    /// The configuration keys to name when a login fails.
+    login_keys: &'static str,
+    /// For SASL OAUTHBEARER.
+    pub tokens: Option<Arc<Tokens>>,
+    /// Why the last request for a token failed.
+    token_failure: Mutex<Option<String>>,
     trouble: Mutex<Option<String>>,
     lost: AtomicU64,
     delivered: AtomicU64,
 }
 
 impl State {
-    pub fn new(options: &Options) -> State {
+    pub fn new(options: &Options, tokens: Option<Arc<Tokens>>) -> State {
         State {
             brokers: options.brokers.clone(),
             topics: options.topics.clone(),
+            login_keys: Sasl::keys(options.sasl.as_ref()),
+            tokens,
+            token_failure: Mutex::new(None),
             trouble: Mutex::new(None),
             lost: AtomicU64::new(0),
             delivered: AtomicU64::new(0),
@@ -67,9 +79,24 @@ impl State {
         }
     }
 
+    /// Describes an error of the connection, if it matters to the operator.
+    pub fn describe(&self, error: &KafkaError, reason: &str) -> Option<String> {
+        // A broker that rejects the expired token reports only the consequence.
+        let is_login = error.rdkafka_error_code() == Some(RDKafkaErrorCode::Authentication);
+        let token_failure = self.token_failure.lock().clone().filter(|_| is_login);
+        let reason = token_failure.as_deref().unwrap_or(reason);
+        words::trouble(&self.brokers, self.login_keys, error, reason)
+    }
+
+    fn token(&self) -> Result<OAuthToken, Box<dyn Error>> {
+        let token = self.tokens.as_ref().ok_or("no source of tokens is configured")?.wait_for_token();
+        *self.token_failure.lock() = token.as_ref().err().map(ToString::to_string);
+        Ok(token?)
+    }
+
     fn hear(&self, error: &KafkaError, reason: &str) {
         tracing::debug!(%error, reason, "Kafka");
-        let Some(trouble) = words::trouble(&self.brokers, error, reason) else { return };
+        let Some(trouble) = self.describe(error, reason) else { return };
         // That none is there says less than why.
         let says_why = *error != KafkaError::Global(RDKafkaErrorCode::AllBrokersDown);
         if says_why || self.trouble.lock().is_none() {
@@ -214,6 +241,12 @@ impl ProducerContext for Loose {
 }
 
 impl ClientContext for Kept {
+    const ENABLE_REFRESH_OAUTH_TOKEN: bool = true;
+
+    fn generate_oauth_token(&self, _: Option<&str>) -> Result<OAuthToken, Box<dyn Error>> {
+        self.state.token()
+    }
+
     fn log(&self, level: RDKafkaLogLevel, facility: &str, line: &str) {
         log(level, facility, line);
     }
@@ -228,6 +261,12 @@ impl ClientContext for Kept {
 }
 
 impl ClientContext for Loose {
+    const ENABLE_REFRESH_OAUTH_TOKEN: bool = true;
+
+    fn generate_oauth_token(&self, _: Option<&str>) -> Result<OAuthToken, Box<dyn Error>> {
+        self.state.token()
+    }
+
     fn log(&self, level: RDKafkaLogLevel, facility: &str, line: &str) {
         log(level, facility, line);
     }

@@ -20,6 +20,7 @@ fn options(brokers: String) -> Options {
         ],
         tls: false,
         ca: None,
+        certificate: None,
         sasl: None,
         compression: "none",
         max_event_bytes: 100_000,

@@ -6,6 +6,9 @@ use crate::storage::events::Topic;
 
 /// The settings are such that nothing can be made of them.
 pub fn unusable(brokers: &str, error: &KafkaError) -> String {
+    if error.to_string().contains("key values mismatch") {
+        return "storage.kafka.key is not the private key of storage.kafka.certificate".to_owned();
+    }
     format!("Kafka at {brokers} (storage.kafka) cannot be spoken to with these settings: {error}")
 }
 
@@ -30,17 +33,23 @@ pub fn refusal(brokers: &str, topic: Topic, name: &str, bytes: usize, error: &Ka
 }
 
 /// What a fault of the connection means; `None`, where it means nothing to anybody.
-pub fn trouble(brokers: &str, error: &KafkaError, reason: &str) -> Option<String> {
+pub fn trouble(brokers: &str, login_keys: &str, error: &KafkaError, reason: &str) -> Option<String> {
     let keys = match code(error)? {
-        Code::Authentication | Code::SaslAuthenticationFailed | Code::UnsupportedSASLMechanism => {
-            "storage.kafka.sasl, storage.kafka.username, storage.kafka.password"
+        Code::Authentication | Code::SaslAuthenticationFailed | Code::UnsupportedSASLMechanism => login_keys,
+        // The broker's TLS alert: it wants a client certificate, or another one.
+        Code::SSL | Code::BrokerTransportFailure
+            if ["alert bad certificate", "alert certificate", "alert unknown ca"]
+                .iter()
+                .any(|alert| reason.contains(alert)) =>
+        {
+            "storage.kafka.certificate, storage.kafka.key"
         }
         Code::SSL => "storage.kafka.tls, storage.kafka.ca",
         // The driver says no more than that where a broker that wants TLS is spoken to without, or the like.
         Code::AllBrokersDown => {
             return Some(format!(
                 "Kafka at {brokers} (storage.kafka.brokers) cannot be reached, or closes each connection: does it want TLS \
-                 or a login (storage.kafka.tls, storage.kafka.sasl)?"
+                 or a login (storage.kafka.tls, storage.kafka.sasl, storage.kafka.certificate)?"
             ));
         }
         Code::Resolve | Code::OperationTimedOut | Code::MessageTimedOut => "storage.kafka.brokers",

@@ -9,6 +9,7 @@ use tokio::time::{Instant, timeout};
 
 use super::Options;
 use super::link::Link;
+use super::sentinel::Sentinels;
 use crate::storage::Finding;
 
 const CHECK: &str = "redis";
@@ -18,6 +19,32 @@ const LIFETIME_MS: u32 = 1_000;
 const REMEDY: &str = "correct storage.redis.url, or start Redis; without it the servers go on, and ask the database more often";
 
 pub async fn examine(options: &Options) -> Vec<Finding> {
+    let (mut findings, sentinels) =
+        tokio::join!(Box::pin(examine_server(options)), examine_sentinels(options));
+    findings.extend(sentinels);
+    findings
+}
+
+/// If no Sentinel answers, the finding of the server says so.
+async fn examine_sentinels(options: &Options) -> Option<Finding> {
+    const CHECK: &str = "redis sentinel";
+    let views = Sentinels::of(options)?.views().await;
+    let (host, port) = &views.iter().flatten().next()?.address;
+    let mut problems: Vec<String> = views.iter().filter_map(|view| view.as_ref().err().cloned()).collect();
+    if views.iter().flatten().any(|view| view.address.0 != *host || view.address.1 != *port) {
+        problems.push("the Sentinels name different primaries".to_owned());
+    }
+    Some(match problems.is_empty() {
+        true => Finding::ok(CHECK, format!("all {} Sentinels name {host}:{port}", views.len())),
+        false => Finding::warning(
+            CHECK,
+            problems.join("; "),
+            "check the Sentinels and storage.redis.sentinel_url: a failover needs a majority of them",
+        ),
+    })
+}
+
+async fn examine_server(options: &Options) -> Vec<Finding> {
     let begun = Instant::now();
     let link = match Link::connect(options, &[]).await {
         Ok(link) => link,
@@ -49,12 +76,10 @@ async fn look(server: &mut MultiplexedConnection, key: &str) -> Result<(String, 
 }
 
 fn judge(options: &Options, version: &str, connected: Duration, took: Duration) -> Finding {
-    let servers: Vec<String> =
-        options.url.servers.iter().map(|(host, port)| format!("{host}:{port}")).collect();
     let millis = |time: Duration| time.as_secs_f64() * 1e3;
     let seen = format!(
         "{}: Redis {version}, {}; connected in {:.1} ms, answers in {:.1} ms",
-        servers.join(", "),
+        options.place(),
         if options.url.tls { "TLS" } else { "no TLS" },
         millis(connected),
         millis(took)

@@ -15,6 +15,8 @@ use redis::{
 use sha2::{Digest, Sha256};
 
 use super::Options;
+use super::sentinel::{Address, Sentinels};
+use crate::config::redis_url::RedisUrl;
 use crate::storage::cache::Identity;
 use crate::storage::{InState, Plugin, Pooled, StoreObserver};
 
@@ -29,6 +31,8 @@ pub const RIGHTS: &str = "+info +ping +select +scan +script|load +evalsha +eval 
 
 pub struct Link {
     pub identity: Identity,
+    /// The server that was connected to first.
+    pub address: Address,
     /// One, or one for each primary of a cluster.
     pub servers: Vec<MultiplexedConnection>,
     /// First slot, last slot, place in `servers`. Empty without a cluster.
@@ -40,12 +44,17 @@ pub struct Link {
 impl Link {
     pub async fn connect(options: &Options, scripts: &[&Script]) -> Result<Link, String> {
         let mut error = "there is no server".to_owned();
-        for (host, port) in &options.url.servers {
+        let addresses = match Sentinels::of(options) {
+            Some(mut sentinels) => vec![sentinels.primary().await?],
+            None => options.url.servers.clone(),
+        };
+        for address in &addresses {
+            let (host, port) = address;
             let connected = async {
-                let first = connect(options, host, *port).await?;
+                let first = connect(&options.url, options.authority.as_deref(), host, *port).await?;
                 let mut link = match options.cluster {
-                    true => Link::cluster(options, host, first).await?,
-                    false => Link::alone(first).await?,
+                    true => Link::cluster(options, address, first).await?,
+                    false => Link::alone(options, address, first).await?,
                 };
                 for server in &mut link.servers {
                     for script in scripts {
@@ -68,29 +77,45 @@ impl Link {
         Err(error)
     }
 
-    async fn alone(mut server: MultiplexedConnection) -> Result<Link, RedisError> {
-        let identity = identity(&[primary(&mut server).await?]);
-        Ok(Link { identity, servers: vec![server], slots: Vec::new(), _counted: Vec::new() })
+    async fn alone(
+        options: &Options,
+        address: &Address,
+        mut server: MultiplexedConnection,
+    ) -> Result<Link, RedisError> {
+        let identity = match options.sentinels {
+            Some(_) => history(&mut server).await?,
+            None => identity(&[run_id(&mut server).await?]),
+        };
+        let address = address.clone();
+        Ok(Link { identity, address, servers: vec![server], slots: Vec::new(), _counted: Vec::new() })
+    }
+
+    /// Whether a primary under Sentinel has another identity by now. Its replication ID also changes when its first
+    /// replica attaches, and nodes that connected before and after that must agree again.
+    pub async fn has_new_history(&self) -> bool {
+        let Some(mut server) = self.servers.first().cloned() else { return false };
+        history(&mut server).await.is_ok_and(|identity| identity != self.identity)
     }
 
     async fn cluster(
         options: &Options,
-        seed: &str,
+        seed: &Address,
         first: MultiplexedConnection,
     ) -> Result<Link, RedisError> {
         let mut first = first;
         let ranges: Vec<Vec<Value>> = cmd("CLUSTER").arg("SLOTS").query_async(&mut first).await?;
         let (mut slots, mut places, mut servers, mut ids) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
         for range in ranges {
-            let Some((from, to, host, port)) = parse_range(&range, seed) else {
+            let Some((from, to, host, port)) = parse_range(&range, &seed.0) else {
                 return Err(failure("its answer to CLUSTER SLOTS is not understood"));
             };
             let place = (host, port);
             let index = match places.iter().position(|known| *known == place) {
                 Some(index) => index,
                 None => {
-                    let mut server = connect(options, &place.0, place.1).await?;
-                    ids.push(primary(&mut server).await?);
+                    let mut server =
+                        connect(&options.url, options.authority.as_deref(), &place.0, place.1).await?;
+                    ids.push(run_id(&mut server).await?);
                     servers.push(server);
                     places.push(place);
                     places.len() - 1
@@ -103,7 +128,7 @@ impl Link {
             return Err(failure("the cluster does not serve all slots"));
         }
         ids.sort_unstable();
-        Ok(Link { identity: identity(&ids), servers, slots, _counted: Vec::new() })
+        Ok(Link { identity: identity(&ids), address: seed.clone(), servers, slots, _counted: Vec::new() })
     }
 
     /// The connection to the server that has the key.
@@ -117,23 +142,28 @@ impl Link {
     }
 }
 
-async fn connect(options: &Options, host: &str, port: u16) -> Result<MultiplexedConnection, RedisError> {
+pub async fn connect(
+    url: &RedisUrl,
+    authority: Option<&[u8]>,
+    host: &str,
+    port: u16,
+) -> Result<MultiplexedConnection, RedisError> {
     let host = host.to_owned();
-    let address = match options.url.tls {
+    let address = match url.tls {
         true => ConnectionAddr::TcpTls { host, port, insecure: false, tls_params: None },
         false => ConnectionAddr::Tcp(host, port),
     };
-    let mut settings = RedisConnectionInfo::default().set_db(options.url.database.into());
-    if let Some(user) = &options.url.user {
+    let mut settings = RedisConnectionInfo::default().set_db(url.database.into());
+    if let Some(user) = &url.user {
         settings = settings.set_username(user);
     }
-    if let Some(password) = &options.url.password {
+    if let Some(password) = &url.password {
         settings = settings.set_password(password);
     }
     let info: ConnectionInfo = address.into_connection_info()?.set_redis_settings(settings);
-    let client = match &options.authority {
-        Some(authority) if options.url.tls => {
-            let root_cert = Some(authority.clone());
+    let client = match authority {
+        Some(authority) if url.tls => {
+            let root_cert = Some(authority.to_vec());
             Client::build_with_tls(info, TlsCertificates { client_tls: None, root_cert })?
         }
         _ => Client::open(info)?,
@@ -145,14 +175,28 @@ async fn connect(options: &Options, host: &str, port: u16) -> Result<Multiplexed
     client.get_multiplexed_async_connection_with_config(&config).await
 }
 
-/// A number that a Redis process draws when it starts, if it can be written: behind a failover, or a name for all
-/// servers, there may be a replica.
-async fn primary(server: &mut MultiplexedConnection) -> Result<String, RedisError> {
+/// A number that a Redis process draws when it starts.
+async fn run_id(server: &mut MultiplexedConnection) -> Result<String, RedisError> {
+    primary_info(server).await?.get("run_id").ok_or_else(|| failure("its answer to INFO has no run_id"))
+}
+
+/// The identity of a primary under Sentinel. After two failovers the same process can be the primary again, with the
+/// data of a replica that lost writes. Each promotion changes its replication ID.
+async fn history(server: &mut MultiplexedConnection) -> Result<Identity, RedisError> {
+    let info = primary_info(server).await?;
+    let ids = info.get::<String>("run_id").zip(info.get::<String>("master_replid"));
+    let (run_id, replication_id) =
+        ids.ok_or_else(|| failure("its answer to INFO has no run_id or master_replid"))?;
+    Ok(identity(&[run_id, replication_id]))
+}
+
+/// Fails for a replica, which may be behind the address after a failover, or behind a name for all servers.
+async fn primary_info(server: &mut MultiplexedConnection) -> Result<InfoDict, RedisError> {
     let info: InfoDict = cmd("INFO").arg("server").arg("replication").query_async(server).await?;
     if info.get::<String>("role").is_some_and(|role| role != "master") {
         return Err(failure("it is a replica: name the primary"));
     }
-    info.get("run_id").ok_or_else(|| failure("its answer to INFO has no run_id"))
+    Ok(info)
 }
 
 /// What its user may not do is more than the one command that failed.
@@ -194,7 +238,7 @@ fn slot(key: &str) -> u16 {
     crc % SLOTS
 }
 
-fn failure(why: &'static str) -> RedisError {
+pub fn failure(why: &'static str) -> RedisError {
     RedisError::from((redis::ErrorKind::Client, why))
 }
 

@@ -6,7 +6,7 @@ use aws_sdk_s3::presigning::PresigningConfig;
 use aws_sdk_s3::types::MetadataDirective;
 use tokio::time::Instant;
 
-use super::{Put, Read, S3};
+use super::{Put, Read, S3, health};
 use crate::storage::*;
 
 const INCOMING: &str = "incoming/";
@@ -18,7 +18,9 @@ impl S3 {
         format!("{}{INCOMING}{}", self.options.prefix, file.file())
     }
 
-    fn signed_for(&self, valid: Duration) -> Result<PresigningConfig, StoreError> {
+    async fn signed_for(&self, valid: Duration) -> Result<PresigningConfig, StoreError> {
+        let valid = self.keys.url_lifetime(valid, self.options.wait.min(health::PROBE)).await;
+        let valid = valid.map_err(|error| self.named.unsigned("sign", &error).error)?;
         let config = PresigningConfig::builder().start_time((self.options.clock)());
         let config = config.expires_in(valid.max(Duration::from_secs(1))).build();
         config.map_err(|error| StoreError::Unavailable(format!("a URL of S3 cannot be signed: {error}")))
@@ -59,7 +61,7 @@ impl Around for S3 {
             // Both are signed headers: S3 takes no other length, and no other type where there is one.
             let put = self.signer.put_object().bucket(&self.options.bucket).key(self.incoming(file));
             let put = put.content_length(size as i64).set_content_type(media_type.map(str::to_owned));
-            let signed = put.presigned(self.signed_for(valid)?).await;
+            let signed = put.presigned(self.signed_for(valid).await?).await;
             let signed = signed.map_err(|error| self.named.failure("sign", &error).error)?;
             Ok(Some(signed.uri().to_owned()))
         })
@@ -80,7 +82,7 @@ impl Around for S3 {
                     let media_type = shown.media_type.as_deref().unwrap_or("application/octet-stream");
                     let get = get.response_content_type(media_type);
                     let get = get.response_content_disposition(&shown.disposition);
-                    let signed = get.presigned(self.signed_for(valid)?).await;
+                    let signed = get.presigned(self.signed_for(valid).await?).await;
                     let signed = signed.map_err(|error| self.named.failure("sign", &error).error)?;
                     Ok(Some(signed.uri().to_owned()))
                 }

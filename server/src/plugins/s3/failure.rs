@@ -7,13 +7,18 @@ use std::time::Duration;
 use aws_sdk_s3::error::{ProvideErrorMetadata, SdkError};
 
 use super::Options;
+use crate::plugins::aws::{Chain, ChainError};
 use crate::storage::StoreError;
+
+const ACTIONS: &str = "PutObject, GetObject, DeleteObject and ListBucket";
 
 /// The bucket and where it is.
 pub struct Named {
     endpoint: String,
     bucket: String,
     region: String,
+    /// `None` with configured keys.
+    chain: Option<Chain>,
 }
 
 /// Why a request was not done.
@@ -42,18 +47,25 @@ impl Failure {
 }
 
 impl Named {
-    pub fn new(options: &Options) -> Named {
+    pub fn new(options: &Options, chain: Option<Chain>) -> Named {
         let usual = || format!("https://s3.{}.amazonaws.com", options.region);
         Named {
             endpoint: options.endpoint.clone().unwrap_or_else(usual),
             bucket: options.bucket.clone(),
             region: options.region.clone(),
+            chain,
         }
     }
 
     /// It said nothing for too long.
     pub fn silent(&self, doing: &str, wait: Duration) -> Failure {
         let why = format!("nothing was heard for {} s (storage.s3.wait_seconds)", wait.as_secs());
+        Failure { status: None, code: None, error: self.unavailable(doing, &why) }
+    }
+
+    /// There are no credentials to sign the request with.
+    pub fn unsigned(&self, doing: &str, error: &ChainError) -> Failure {
+        let why = format!("storage.s3.access_key is not set; {error}");
         Failure { status: None, code: None, error: self.unavailable(doing, &why) }
     }
 
@@ -82,6 +94,9 @@ impl Named {
 
     fn refusal(&self, doing: &str, status: u16, code: &str, said: &str) -> StoreError {
         let (bucket, region) = (&self.bucket, &self.region);
+        if let Some(why) = self.rejected_chain(status, code) {
+            return self.unavailable(doing, &why);
+        }
         let why = match code {
             "NoSuchBucket" => format!("there is no bucket {bucket}; make it, or correct storage.s3.bucket"),
             "InvalidBucketName" => format!("{bucket} is no name of a bucket; correct storage.s3.bucket"),
@@ -96,10 +111,9 @@ impl Named {
             "AuthorizationHeaderMalformed" | "PermanentRedirect" | "IllegalLocationConstraintException" => {
                 format!("the bucket is in another region than {region}; correct storage.s3.region")
             }
-            "AccessDenied" | "" if status == 403 => format!(
-                "the key of storage.s3.access_key may not do that; allow it PutObject, GetObject, DeleteObject and \
-                 ListBucket in {bucket}"
-            ),
+            "AccessDenied" | "" if status == 403 => {
+                format!("the key of storage.s3.access_key may not do that; allow it {ACTIONS} in {bucket}")
+            }
             "" if status == 301 => {
                 format!("the bucket is in another region than {region}; correct storage.s3.region")
             }
@@ -108,12 +122,30 @@ impl Named {
             }
             // What the code is depends on whose server it is.
             _ if said.contains("Object Lock") || code == "MissingContentMD5" => format!(
-                "the bucket has Object Lock, with which it takes no upload without a checksum: use one without                  (storage.s3.bucket); {code}: {said}"
+                "the bucket has Object Lock, with which it takes no upload without a checksum: use one without \
+                 (storage.s3.bucket); {code}: {said}"
             ),
             _ if status == 507 => return StoreError::Full(format!("{self}: {doing}: {code}: {said}")),
             _ => format!("{status} {code}: {said}"),
         };
         self.unavailable(doing, &why)
+    }
+
+    /// Describes a rejection of credentials from the chain, and has them refreshed if that may help.
+    fn rejected_chain(&self, status: u16, code: &str) -> Option<String> {
+        let chain = self.chain.as_ref()?;
+        let source = chain.source()?;
+        match code {
+            "InvalidAccessKeyId" | "SignatureDoesNotMatch" | "ExpiredToken" | "InvalidToken" => {
+                chain.refresh_soon();
+                Some(format!("it rejects the credentials from {source}: {code}"))
+            }
+            "AccessDenied" | "" if status == 403 => Some(format!(
+                "the credentials from {source} lack a permission; allow {ACTIONS} in {}",
+                self.bucket
+            )),
+            _ => None,
+        }
     }
 
     fn unavailable(&self, doing: &str, why: &str) -> StoreError {

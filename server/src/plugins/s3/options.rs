@@ -4,7 +4,10 @@ use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
 use crate::config::{self, S3Get, S3Put};
+use crate::plugins::aws;
 use crate::storage::{StoreError, StoreObserver, Unwatched};
+
+const DEFAULT_REGION: &str = "us-east-1";
 
 pub struct Options {
     /// Nothing: Amazon's of the region.
@@ -13,8 +16,8 @@ pub struct Options {
     pub client_endpoint: Option<String>,
     pub bucket: String,
     pub region: String,
-    pub access_key: String,
-    pub secret_key: String,
+    /// The access key and its secret. `None`: the AWS credential chain supplies them.
+    pub keys: Option<(String, String)>,
     pub path_style: bool,
     pub prefix: String,
     /// Certificate authorities beside the system's, PEM.
@@ -49,10 +52,13 @@ pub enum Read {
 impl Options {
     /// The configuration's check has seen to it that nothing is missing.
     pub fn configured(settings: &config::S3) -> Result<Options, StoreError> {
-        let needed = |key: &str, value: Option<&str>| {
-            let unset = || StoreError::Unavailable(format!("storage.s3.{key} is not set"));
-            value.map(str::to_owned).ok_or_else(unset)
-        };
+        let unset = || StoreError::Unavailable("storage.s3.bucket is not set".to_owned());
+        let keys = settings
+            .key_pair()
+            .map(|(access_key, secret_key)| (access_key.to_owned(), secret_key.to_owned()));
+        // With configured keys the AWS environment is ignored altogether: it may be meant for another service.
+        let of_environment = || keys.is_none().then(aws::region_of_environment).flatten();
+        let region = settings.region.clone().filter(|region| !region.is_empty()).or_else(of_environment);
         let authorities = settings.ca.as_ref().map(|file| {
             let refused = |error| {
                 let file = file.display();
@@ -65,10 +71,9 @@ impl Options {
         Ok(Options {
             endpoint: url(&settings.endpoint),
             client_endpoint: url(&settings.client_endpoint),
-            bucket: needed("bucket", settings.bucket.as_deref())?,
-            region: settings.region.clone(),
-            access_key: needed("access_key", settings.access_key.as_deref())?,
-            secret_key: needed("secret_key", settings.secret_key.as_ref().map(config::Secret::reveal))?,
+            bucket: settings.bucket.clone().ok_or_else(unset)?,
+            region: region.unwrap_or_else(|| DEFAULT_REGION.to_owned()),
+            keys,
             path_style: settings.path_style,
             prefix: settings.prefix.clone(),
             authorities: authorities.transpose()?,
