@@ -9,6 +9,7 @@ mod monitoring;
 mod parts;
 mod ports;
 mod settings;
+pub mod shared_directories;
 mod start_error;
 #[cfg(test)]
 mod transfer_tests;
@@ -349,6 +350,7 @@ impl Node {
         tokio::spawn(self.clone().daily(Job::Partitions));
         tokio::spawn(self.clone().daily(Job::Retention));
         tokio::spawn(self.clone().finish_upgrade());
+        tokio::spawn(self.clone().watch_shared_directories());
         self.listens.good();
         Ok(listening)
     }

@@ -283,7 +283,7 @@ pub fn bare_session(jid: &str) -> Arc<Session> {
 fn session(jid: &str, cluster: &dyn Cluster, account: AccountNumber) -> Arc<Session> {
     let jid = Jid::parse(jid).expect("an address");
     let address = ([127, 0, 0, 1], 0).into();
-    let peer = ClientConnection { address, encrypted: true, mechanism: "PLAIN" };
+    let peer = ClientConnection { address, encrypted: true, local_origin: None, mechanism: "PLAIN" };
     Session::new(jid, cluster.next_session(), account, 0, peer, MailboxBounds::new(4096, 1 << 20))
 }
 

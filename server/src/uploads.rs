@@ -36,7 +36,7 @@ use crate::percent;
 use crate::storage::*;
 
 pub use blob_stores::BlobStores;
-pub use public_url::PublicUrl;
+pub use public_url::{LocalOrigin, PublicUrl};
 pub use request::{SlotError, SlotRequest, Terms};
 pub use titles::{disposition, is_media_type};
 
@@ -266,7 +266,13 @@ impl Uploads {
         let (blobs, name) = self.places.of(file)?;
         let content = blobs.read(&name, range).await?;
         content.ok_or_else(|| {
-            StoreError::Damaged(format!("the upload {name} has no content in {}", blobs.place()))
+            let cause = match blobs.kind() == BlobKind::Disk && self.store.is_shared() {
+                true => {
+                    "if another node stored it, the nodes do not share this directory (storage.disk.path)"
+                }
+                false => "it was deleted there, or was not restored with the database",
+            };
+            StoreError::Unavailable(format!("the upload {name} is missing from {}: {cause}", blobs.place()))
         })
     }
 
@@ -296,6 +302,22 @@ impl Uploads {
             .load()
             .base(config.modules.upload.base_url.as_ref().or(config.general.http_url.as_ref()), domain);
         format!("{base}/upload/{}/{}", file.name, percent::encode(&file.title))
+    }
+
+    /// Moves a slot's URLs to the origin of a page that was loaded from this machine without TLS. The certificate of
+    /// `localhost` is self-signed, and a browser refuses to upload to it. Real domains and configured URLs stay.
+    pub fn for_local_page(&self, slot: Slot, domain: &str, origin: LocalOrigin) -> Slot {
+        let config = self.live.load();
+        let is_configured = config.modules.upload.base_url.is_some() || config.general.http_url.is_some();
+        if is_configured || !(domain == "localhost" || domain.ends_with(".localhost")) {
+            return slot;
+        }
+        let base = self.place.load().base(None, domain) + "/upload/";
+        let moved = |url: String| match url.strip_prefix(&base) {
+            Some(rest) => format!("{origin}/upload/{rest}"),
+            None => url,
+        };
+        Slot { name: slot.name, put: moved(slot.put), get: moved(slot.get) }
     }
 
     pub fn now(&self) -> Millis {

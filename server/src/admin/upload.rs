@@ -11,8 +11,9 @@ use super::connection::Output;
 use super::protocol::{Code, Refusal};
 use super::{Admin, Answer, done, listed, refusals};
 use crate::directory::DirectoryError;
+use crate::node::shared_directories::SharedDirectory;
 use crate::storage::blobs::try_out;
-use crate::storage::{AccountNumber, File};
+use crate::storage::{AccountNumber, File, Level, StoreError};
 
 /// Rows that are read from the store at one time.
 const PAGE: usize = 200;
@@ -113,7 +114,18 @@ async fn test(admin: &Admin) -> Answer {
     let millis = |time: std::time::Duration| (time.as_secs_f64() * 1e5).round() / 1e2;
     let (place, put, get) = (blobs.place(), millis(tried.put), millis(tried.get));
     let mut message = format!("Uploads in {place} can be written ({put} ms), read ({get} ms) and removed");
-    for found in blobs.examine().await {
+    let mut findings = blobs.examine().await;
+    if let Some(found) = admin.node.examine_shared_directory(SharedDirectory::Uploads).await {
+        match found.level {
+            Level::Ok => {}
+            Level::Warning => findings.push(found),
+            Level::Failed => {
+                let why = format!("{}; {}", found.seen, found.advice.unwrap_or_default());
+                return Err(StoreError::Unavailable(why).into());
+            }
+        }
+    }
+    for found in findings {
         message.extend(["\n", &*found.seen, "; ", found.advice.as_deref().unwrap_or_default()]);
     }
     done(Tested { place, put, get, message })

@@ -43,7 +43,7 @@ use crate::telemetry::bound::Bound;
 use crate::tls::{AcceptError, Tls};
 use negotiation::Negotiator;
 use settings::Settings;
-pub use web::WebPeer;
+pub use web::{WebClient, WebPeer};
 
 /// What every client connection needs.
 pub struct C2s {

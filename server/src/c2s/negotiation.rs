@@ -30,6 +30,7 @@ use crate::streams::bucket::Bucket;
 use crate::streams::buffers;
 use crate::streams::socket::Socket;
 use crate::telemetry::bound::Bound as Limit;
+use crate::uploads::LocalOrigin;
 use login::LoginState;
 
 pub struct Negotiator {
@@ -44,6 +45,7 @@ pub struct Negotiator {
     registration: RegistrationState,
     /// Here, or at a trusted proxy.
     is_encrypted: bool,
+    local_origin: Option<LocalOrigin>,
     /// Answers are written when nothing more is to be read: requests that came together cost one write.
     unsent: Vec<u8>,
     /// Where the stream goes, as its header says: the certificate follows from it.
@@ -102,6 +104,7 @@ impl Negotiator {
             login: LoginState::default(),
             registration: RegistrationState::default(),
             is_encrypted,
+            local_origin: None,
             unsent: Vec::new(),
             to: None,
             received: 0,
@@ -109,6 +112,11 @@ impl Negotiator {
             outcome: None,
             handed_over: false,
         }
+    }
+
+    pub fn with_local_origin(mut self, origin: Option<LocalOrigin>) -> Negotiator {
+        self.local_origin = origin;
+        self
     }
 
     /// Runs until the session is there, the client is gone, or its time is over.
@@ -306,6 +314,7 @@ impl Negotiator {
         ClientConnection {
             address: self.peer,
             encrypted: self.is_encrypted,
+            local_origin: self.local_origin,
             mechanism: self.login.mechanism.map_or("", |m| m.name()),
         }
     }

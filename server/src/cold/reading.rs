@@ -17,6 +17,14 @@ const LOOKED_AT_BYTES: usize = 64 << 20;
 /// How often a question is asked anew whose file was written anew meanwhile.
 const ATTEMPTS: usize = 4;
 
+/// The likely reason why a file is missing, to append to the error.
+pub(super) fn missing_hint(place: &str) -> &'static str {
+    match BlobPlace::parse(place).map(|place| place.kind) {
+        Some(BlobKind::Disk) => "; in a cluster, all nodes must share the directory modules.mam.cold.path",
+        _ => "",
+    }
+}
+
 /// Why a question has no answer.
 enum Stopped {
     /// The file is not there: perhaps it is elsewhere by now.
@@ -252,7 +260,9 @@ fn says(stanza: &[u8], text: &str) -> bool {
 impl Stopped {
     fn error(self) -> StoreError {
         match self {
-            Stopped::Gone(place) => StoreError::Unavailable(format!("the cold file {place} is not there")),
+            Stopped::Gone(place) => {
+                StoreError::Unavailable(format!("the cold file {place} is not there{}", missing_hint(&place)))
+            }
             Stopped::Failed(error) => error,
         }
     }

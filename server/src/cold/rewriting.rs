@@ -6,6 +6,7 @@ use std::collections::HashMap;
 use super::Cold;
 use super::format::{self, Entry};
 use super::moving::{catalogued, packed};
+use super::reading::missing_hint;
 use crate::job_lease::JobLease;
 use crate::storage::*;
 
@@ -102,7 +103,8 @@ impl Cold {
     pub(super) async fn entries_of(&self, file: &ColdFile) -> Result<Vec<Entry>, StoreError> {
         let bytes = self.fetch(&file.place, 0, file.bytes).await?;
         let bytes = bytes.ok_or_else(|| {
-            StoreError::Damaged(format!("the cold file {} ({}): it is not there", file.number, file.place))
+            let (number, place, hint) = (file.number, &file.place, missing_hint(&file.place));
+            StoreError::Unavailable(format!("the cold file {number} ({place}): it is not there{hint}"))
         })?;
         let (sum, index_at) = (file.sum.clone(), file.index_at);
         let read = tokio::task::spawn_blocking(move || format::read(&bytes, &sum, index_at)).await;

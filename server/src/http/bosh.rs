@@ -48,7 +48,7 @@ pub async fn answer(
             // Held requests are not to use up the places of uploads. A proxy's connection serves many clients.
             let admission = &site.c2s.admission;
             if let Ok(permit) =
-                if caller.is_proxy() { admission.enter() } else { admission.admit(client.address.ip()) }
+                if caller.is_proxy() { admission.enter() } else { admission.admit(client.peer.address.ip()) }
             {
                 *caller.permit.lock() = Some(permit);
             }

@@ -9,9 +9,10 @@ use parking_lot::Mutex;
 use xmpp_core::sasl::TlsInfo;
 
 use super::answer::text;
-use crate::c2s::WebPeer;
+use crate::c2s::{WebClient, WebPeer};
 use crate::config::{Config, HttpListener};
 use crate::streams::admission::Permit;
+use crate::uploads::LocalOrigin;
 
 /// A connection, as each of its requests sees it.
 pub struct Caller {
@@ -20,7 +21,7 @@ pub struct Caller {
     /// Its place: among those of HTTP, or once it carries XMPP among those of clients.
     pub permit: Mutex<Option<Permit>>,
     /// Set when it goes on as a WebSocket of this client.
-    pub upgraded: Mutex<Option<WebPeer>>,
+    pub upgraded: Mutex<Option<WebClient>>,
 }
 
 impl Caller {
@@ -58,12 +59,15 @@ impl Caller {
     }
 
     /// The client, or the reason for which it may not speak XMPP. A program that is no page names no origin.
-    pub fn xmpp_client(&self, headers: &HeaderMap, config: &Config) -> Result<WebPeer, &'static str> {
+    pub fn xmpp_client(&self, headers: &HeaderMap, config: &Config) -> Result<WebClient, &'static str> {
         let settings = &config.modules.websocket;
-        let client = self.client(headers);
-        if settings.require_tls && client.tls.is_none() {
+        let peer = self.client(headers);
+        if settings.require_tls && peer.tls.is_none() {
             return Err("XMPP is spoken only over HTTPS here");
         }
+        let plain_host = self.host(headers).filter(|_| peer.tls.is_none());
+        let local_origin = plain_host.and_then(|host| LocalOrigin::new(host.host(), host.port_u16()));
+        let client = WebClient { peer, local_origin };
         let Some(origin) = headers.get(header::ORIGIN) else { return Ok(client) };
         let origin = origin.to_str().unwrap_or_default();
         let is_own =

@@ -49,7 +49,7 @@ pub async fn upgrade(
         Ok(client) => client,
         Err(why) => return sentence(StatusCode::FORBIDDEN, why),
     };
-    let Some(permit) = site.c2s.admit(&client) else {
+    let Some(permit) = site.c2s.admit(&client.peer) else {
         return sentence(StatusCode::SERVICE_UNAVAILABLE, "There are too many connections");
     };
     (*caller.permit.lock(), *caller.upgraded.lock()) = (Some(permit), Some(client));

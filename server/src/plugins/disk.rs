@@ -3,7 +3,10 @@
 //! ```text
 //! FOLDER/incoming/NAME.CHANCE    while it comes; removed when that fails
 //! FOLDER/a5/a5f0...              whole: written, synced, and only then given its name, of its attempt
+//! FOLDER/.nodes/ID.RANDOM        the marker of a cluster node
 //! ```
+
+pub mod marker;
 
 use std::io::{self, SeekFrom};
 use std::ops::Range;

@@ -29,6 +29,7 @@ use xmpp_core::{Jid, Stanza, Type};
 
 use crate::accounts::AccountInfo;
 use crate::storage::{AccountNumber, MessageId, Millis};
+use crate::uploads::LocalOrigin;
 use control::SessionControl;
 use ids::Ids;
 use live_buffer::LiveBuffer;
@@ -89,6 +90,8 @@ pub struct Session {
 pub struct ClientConnection {
     pub address: SocketAddr,
     pub encrypted: bool,
+    /// Set for WebSocket and BOSH over plain HTTP at localhost.
+    pub local_origin: Option<LocalOrigin>,
     /// `SCRAM-SHA-1-PLUS` and the like.
     pub mechanism: &'static str,
 }

@@ -16,7 +16,7 @@ use tokio::time::timeout;
 use xmpp_core::framing::Piece;
 use xmpp_core::{Element, Frame, Limits, Scanner, StreamCondition};
 
-use super::{C2s, WebPeer};
+use super::{C2s, WebClient, WebPeer};
 use crate::random::random_id;
 use crate::router::peers::{ANSWERED, NodeCommand};
 use crate::telemetry::bound::Bound;
@@ -48,18 +48,17 @@ impl C2s {
     }
 
     /// Errors are answers like the others (section 17.2). No request is held longer than `longest`.
-    pub async fn answer_bosh(self: &Arc<Self>, bytes: &[u8], peer: WebPeer, longest: Duration) -> String {
-        let (request, answer) = match self.read_bosh(bytes, peer.tls.is_some()) {
+    pub async fn answer_bosh(self: &Arc<Self>, bytes: &[u8], client: WebClient, longest: Duration) -> String {
+        let is_encrypted = client.peer.tls.is_some();
+        let (request, answer) = match self.read_bosh(bytes, is_encrypted) {
             Ok(read) => read,
             Err(condition) => return terminate(condition),
         };
         match request.body.attribute("sid").map(|sid| sid.split_once('-')?.0.parse().ok().map(NodeId)) {
-            None => self.begin_bosh(request, peer, longest),
+            None => self.begin_bosh(request, client, longest),
             Some(Some(node)) if node != self.router.node() => {
                 drop(request);
-                return self
-                    .relay(node, String::from_utf8_lossy(bytes).into_owned(), peer.tls.is_some())
-                    .await;
+                return self.relay(node, String::from_utf8_lossy(bytes).into_owned(), is_encrypted).await;
             }
             Some(_) => self.bosh.pass(request),
         }
@@ -110,7 +109,8 @@ impl C2s {
         Ok((Request { rid, body, is_encrypted, reply }, answer))
     }
 
-    fn begin_bosh(self: &Arc<Self>, request: Request, peer: WebPeer, longest: Duration) {
+    fn begin_bosh(self: &Arc<Self>, request: Request, client: WebClient, longest: Duration) {
+        let WebClient { peer, local_origin } = client;
         let config = self.settings.load().config.clone();
         let mut all = self.bosh.by_sid.lock();
         let has_room = all.len() < config.modules.bosh.sessions as usize;
@@ -146,11 +146,8 @@ impl C2s {
             peer.address,
         );
         // Its requests come by many connections: there is no channel to bind to.
-        self.serve_page(
-            socket,
-            WebPeer { tls: peer.tls.map(|_| xmpp_core::sasl::TlsInfo::of_proxy()), ..peer },
-            None,
-        );
+        let peer = WebPeer { tls: peer.tls.map(|_| xmpp_core::sasl::TlsInfo::of_proxy()), ..peer };
+        self.serve_page(socket, WebClient { peer, local_origin }, None);
         let c2s = self.clone();
         tokio::spawn(async move {
             session.run(requests).await;

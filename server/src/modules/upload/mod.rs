@@ -83,7 +83,12 @@ impl Upload {
             true => self.uploads.grant_profile(owner, domain, request, terms).await,
             false => self.uploads.grant_on(owner, domain, request, terms).await,
         };
-        slot.map(|slot| Some(element(&slot))).map_err(|error| refusal(&error, router))
+        let slot = slot.map_err(|error| refusal(&error, router))?;
+        let slot = match iq.session.and_then(|session| session.client.lock().local_origin) {
+            Some(origin) => self.uploads.for_local_page(slot, domain, origin),
+            None => slot,
+        };
+        Ok(Some(element(&slot)))
     }
 
     /// The account that will own the requester's file, and the limits that apply to it.
