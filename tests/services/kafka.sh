@@ -42,9 +42,12 @@ java -XX:TieredStopAtLevel=1 -cp "$libs/*" kafka.tools.StorageTool format --igno
     -t MkU3OEVBNTcwNTJENDM2Qk -c "$dir/server.properties" --add-scram "SCRAM-SHA-256=$scram" \
     --add-scram "SCRAM-SHA-512=$scram" >"$dir/format.log" 2>&1 || { cat "$dir/format.log" >&2; exit 1; }
 echo "$dir"
+# A broker reads OAuth keys only from URLs that a system property allows.
+allowed=-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=$(sed -n 's/^sasl.oauthbearer.jwks.endpoint.url=//p' <<<"$2")
 run() {
     rm -f "$dir/log"
-    java -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "$libs/*" kafka.Kafka "$dir/server.properties" >"$dir/log" 2>&1 &
+    java -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "$allowed" -cp "$libs/*" kafka.Kafka "$dir/server.properties" \
+        >"$dir/log" 2>&1 &
     pid=$!
     for _ in $(seq 1200); do
         grep -q 'Kafka Server started' "$dir/log" 2>/dev/null && { echo done; return; }

@@ -126,10 +126,12 @@ impl KafkaServer {
         format!("{ADDRESS}:{}", self.secure_port)
     }
 
-    /// A folder with an authority (`authority.pem`) that no server has anything from.
+    /// A folder with an authority (`authority.pem`) that no server has anything from, and a key with its
+    /// certificate for 127.0.0.1 (`client.pem`).
     pub fn authority_alone() -> tempfile::TempDir {
         let folder = tempfile::TempDir::new().expect("a folder");
-        certificate(folder.path(), "127.0.0.1");
+        std::fs::write(folder.path().join("client.pem"), certificate(folder.path(), ADDRESS))
+            .expect("writes");
         folder
     }
 

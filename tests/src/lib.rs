@@ -2,9 +2,11 @@
 //! which scenarios are written.
 
 pub mod actor;
+pub mod aws;
 pub mod client;
 pub mod failing_sync;
 pub mod files;
+pub mod http_mock;
 pub mod kafka;
 mod keeper;
 pub mod names;

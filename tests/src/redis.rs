@@ -1,6 +1,8 @@
 //! Redis servers of the tests' own: on a reserved port, in a temporary folder, ended when
 //! the test's process ends, however it ends; or the one that all tests of a run share.
 
+pub mod sentinel;
+
 use std::io::{BufRead, BufReader, Write};
 use std::path::{Path, PathBuf};
 use std::process::{Child, ChildStdin, Command, Stdio};
@@ -35,6 +37,9 @@ pub enum Kind {
 pub struct RedisServer {
     port: u16,
     kind: Kind,
+    password: &'static str,
+    /// The configuration file, for a Sentinel.
+    sentinel_file: Option<PathBuf>,
     /// The port of the cluster bus, for a node of a Redis Cluster.
     bus_port: Option<u16>,
     /// The number of the test's own, where others have theirs there.
@@ -60,6 +65,8 @@ impl RedisServer {
         let mut server = RedisServer {
             port: port.parse().expect("a port"),
             kind: Kind::Secure,
+            password: PASSWORD,
+            sentinel_file: None,
             bus_port: None,
             database: 0,
             folder: authority.parent().expect("it is in a folder").to_owned(),
@@ -88,6 +95,8 @@ impl RedisServer {
         RedisServer {
             port: free_port(),
             kind,
+            password: PASSWORD,
+            sentinel_file: None,
             bus_port: cluster.then(free_port),
             database: 0,
             folder: folder.path().to_owned(),
@@ -101,6 +110,9 @@ impl RedisServer {
         let folder = &self.folder;
         let mut command = Command::new("bash");
         command.args(["-c", KEEPER, "keeper", PROGRAM]).env("LOG", folder.join("log"));
+        if let Some(file) = &self.sentinel_file {
+            command.arg(file).arg("--sentinel");
+        }
         command.arg("--dir").arg(folder);
         command.args(["--bind", ADDRESS, "--protected-mode", "no", "--save", "", "--appendonly", "no"]);
         let port = self.port.to_string();
@@ -109,7 +121,7 @@ impl RedisServer {
             for (option, file) in [("cert", "certificate"), ("key", "key"), ("ca-cert", "authority")] {
                 command.arg(format!("--tls-{option}-file")).arg(folder.join(format!("{file}.pem")));
             }
-            command.args(["--requirepass", PASSWORD]);
+            command.args(["--requirepass", self.password]);
         } else {
             command.args(["--port", &port]);
         }
@@ -177,7 +189,7 @@ impl RedisServer {
         let mut cli = Command::new("redis-cli");
         cli.args(["-h", ADDRESS, "-p", &self.port.to_string(), "-n", &self.database.to_string()]);
         if self.is_secure() {
-            cli.args(["--no-auth-warning", "-a", PASSWORD, "--tls", "--cacert"]).arg(self.authority());
+            cli.args(["--no-auth-warning", "-a", self.password, "--tls", "--cacert"]).arg(self.authority());
         }
         cli
     }
@@ -198,8 +210,11 @@ impl RedisServer {
 
     /// As `storage.redis.url` wants it.
     pub fn url(&self) -> String {
-        let (scheme, who) =
-            if self.is_secure() { ("rediss", format!(":{PASSWORD}@")) } else { ("redis", String::new()) };
+        let (scheme, who) = if self.is_secure() {
+            ("rediss", format!(":{}@", self.password))
+        } else {
+            ("redis", String::new())
+        };
         let database = if self.database == 0 { String::new() } else { format!("/{}", self.database) };
         format!("{scheme}://{who}{ADDRESS}:{}{database}", self.port)
     }

@@ -61,6 +61,23 @@ async def converse_by_bosh():
 
 
 @long
+async def a_file_arrives_in_the_first_conversation():
+    """As in the README: the domain is localhost, the certificate is self-signed, and the browser does not accept it."""
+    server = Meerkat()
+    server.address, at = "127.0.0.1", 'ip = "127.0.0.1"'
+    listeners = "".join(f"listen.{kind} = [{{ {at} }}]\n" for kind in ("c2s", "s2s", "component", "metrics"))
+    listeners += f'listen.http = [{{ {at} }}, {{ {at}, port = 5443, tls = "direct" }}]\n'
+    (server.folder / "meerkat.toml").write_text(f'{WEB_CLIENT}{listeners}general.data_dir = "{server.folder}/data"\n')
+    await server.start()
+    for user in ("romeo", "juliet"):
+        await server.ctl(f"account registerUser --domain localhost --username {user} --password secret")
+    for user, contact in (("romeo", "juliet"), ("juliet", "romeo")):
+        await server.ctl(f"roster addContact --user {user}@localhost --contact {contact}@localhost")
+    await lab.Script("first_conversation", url="http://localhost:5280/").expect(step="done", seconds=200)
+    await server.stop()
+
+
+@long
 async def firefox_is_woken_with_its_tab_closed():
     server = await Meerkat(f'{WEB_CLIENT}modules.push = {{ ca = "{lab.CA}", content = "body" }}').start()
     await server.ctl(f"account registerUser --domain {server.domain} --username juliet --password secret")

@@ -2,7 +2,9 @@
 
 mod backup;
 mod collector;
+mod cookie;
 mod crowd;
+mod directories;
 mod failover;
 mod joining;
 mod leaving;
@@ -16,6 +18,10 @@ mod traces;
 #[path = "../meerkatctl/client.rs"]
 #[allow(dead_code, reason = "another suite needs more of it")]
 mod client;
+#[path = "../meerkatctl/findings.rs"]
+mod findings;
+#[path = "../meerkatctl/http.rs"]
+mod http;
 #[path = "../meerkatctl/server.rs"]
 #[allow(dead_code, reason = "another suite needs more of it")]
 mod server;

@@ -8,6 +8,8 @@ mod conversation;
 mod fixture;
 mod full;
 mod kill;
+mod logins;
+mod msk;
 mod secure;
 #[allow(dead_code, reason = "shared with the tests of meerkatctl, which use all of it")]
 #[path = "../meerkatctl/server.rs"]

@@ -3,6 +3,7 @@
 
 mod accounts;
 mod archives;
+mod aws_credentials;
 mod backup;
 mod buckets;
 mod client;
@@ -10,15 +11,19 @@ mod cold;
 mod database;
 mod doctor;
 mod doctor_features;
+mod findings;
 mod first_run;
+mod http;
 mod import;
 mod lifecycle;
+mod local_page;
 mod old_clients;
 mod reload;
 mod reports;
 mod rooms;
 mod rosters;
 mod server;
+mod service_logins;
 mod sessions;
 mod socket;
 mod stanzas;

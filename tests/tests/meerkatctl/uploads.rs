@@ -1,10 +1,7 @@
-use std::io::{Read, Write};
-use std::net::TcpStream;
-
 use meerkat_tests::s3::{ACCESS_KEY, S3Server, SECRET_KEY};
 use serde_json::json;
 
-use crate::client::Client;
+pub use crate::http::{ask, slot};
 use crate::server::Server;
 
 #[test]
@@ -83,34 +80,4 @@ fn go_through(server: &Server, place: &str, holds: &dyn Fn(usize)) {
         "there is no account romeo@localhost"
     );
     server.ctl(&["upload", "remove"]).wrong_usage();
-}
-
-/// The status of an HTTP request's answer.
-pub fn ask(server: &Server, method: &str, path: &str, body: &str) -> String {
-    let http = server.json(&["status"])["server"]["status"]["http"][0]["address"].clone();
-    let mut stream = TcpStream::connect(http.as_str().expect("an address")).expect("it listens");
-    let length = body.len();
-    let head = format!(
-        "{method} {path} HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: {length}\r\n\r\n"
-    );
-    stream.write_all((head + body).as_bytes()).expect("sent");
-    let mut answer = String::new();
-    stream.read_to_string(&mut answer).expect("an answer");
-    answer.split(' ').nth(1).expect("a status").to_owned()
-}
-
-/// The paths of a slot's two URLs.
-pub fn slot(server: &Server, file: &str, size: u64) -> (String, String) {
-    let mut juliet = Client::login(server.client_port(), "juliet", "balcony");
-    juliet.send(&format!(
-        "<iq type='get' id='s' to='upload.localhost'>\
-         <request xmlns='urn:xmpp:http:upload:0' filename='{file}' size='{size}'/></iq>"
-    ));
-    let answer = juliet.hear("</iq>");
-    let url = |name: &str| {
-        let behind = answer.split(&format!("<{name} url='")).nth(1).expect("a URL");
-        let url = behind.split('\'').next().expect("its end").replace("&amp;", "&");
-        url[url.find("/upload/").expect("a path")..].to_owned()
-    };
-    (url("put"), url("get"))
 }

@@ -4,4 +4,5 @@ mod cache;
 mod client;
 mod faults;
 mod fixture;
+mod sentinel;
 mod together;

@@ -1,0 +1,22 @@
+//! Changing the cookie (docs/cluster.md, "Changing the cookie").
+
+use crate::client::Client;
+use crate::crowd::{Crowd, stop, until, up};
+use crate::server::Server;
+
+#[test]
+fn the_cookie_changes_with_a_stop_of_all_nodes() {
+    let crowd = Crowd::new(73);
+    let mut servers = crowd.joined(3);
+    servers[0].account("juliet");
+    let members = up(&servers[0]);
+    servers.iter_mut().for_each(stop);
+    for (number, server) in (0..).zip(&mut servers) {
+        crowd.run(server, number, &[("CLUSTER_COOKIE", "what all of them know from now on")]);
+    }
+    servers.iter().for_each(Server::started);
+    for server in &servers {
+        until(server, |server| up(server) == members);
+        Client::login(server.client_port(), "juliet", "balcony");
+    }
+}

@@ -1,0 +1,84 @@
+//! Nodes that store uploads and the cold archive on disk, with and without a shared directory.
+
+use std::path::Path;
+
+use crate::crowd::{Crowd, kill_and_lose_the_disk, stop, until, up};
+use crate::findings::finding;
+use crate::http::{ask, slot};
+use crate::server::Server;
+
+const COLD_ON_DISK: (&str, &str) = ("MEERKAT__MODULES__MAM__COLD__STORE", "disk");
+
+fn run_with(crowd: &Crowd, server: &mut Server, number: u8, uploads: &Path) {
+    crowd.run(server, number, &[("MEERKAT__STORAGE__DISK__PATH", uploads.to_str().expect("UTF-8"))]);
+    server.started();
+}
+
+#[test]
+fn separate_directories_are_reported() {
+    let crowd = Crowd::new(71);
+    let mut servers = [Server::absent(), Server::absent()];
+    for (number, server) in (0..).zip(&mut servers) {
+        crowd.run(server, number, &[COLD_ON_DISK]);
+    }
+    servers.iter().for_each(Server::started);
+    for (server, other) in servers.iter().zip([1, 0]) {
+        for directory in ["uploads", "cold"] {
+            let warning = format!("{directory} is not shared with {}", Crowd::name(other));
+            until(server, |server| server.log().contains(&warning));
+        }
+    }
+    let [first, second] = &servers;
+    for check in ["shared uploads", "shared archive"] {
+        assert!(finding(first, check).starts_with("FAILED "));
+    }
+    let refused = second.ctl(&["upload", "test"]).refused();
+    assert!(refused.contains("is not shared with") && refused.contains("storage.disk.path"), "{refused}");
+
+    first.account("juliet");
+    let (put, get) = slot(first, "a.txt", 6);
+    assert_eq!(ask(first, "PUT", &put, "tototo"), "201");
+    assert_eq!(ask(second, "GET", &get, ""), "503");
+    let log = second.log();
+    assert!(log.contains("the nodes do not share this directory") && !log.contains("damaged"), "{log}");
+}
+
+#[test]
+fn a_shared_directory_stays_shared_until_a_node_gets_a_copy() {
+    let (crowd, folder) = (Crowd::new(72), tempfile::TempDir::new().expect("a folder"));
+    let (shared, copy) = (folder.path().join("shared"), folder.path().join("copy"));
+    let (mut first, mut second) = (Server::absent(), Server::absent());
+    run_with(&crowd, &mut first, 0, &shared);
+    let sees = |server: &Server, text: &str| {
+        until(server, |server| up(server).len() == 2 && finding(server, "shared uploads").contains(text));
+    };
+    // Like a node of an older release, this one publishes no marker.
+    crowd.run(&mut second, 1, &[("MEERKAT__MODULES__UPLOAD__ENABLED", "false")]);
+    second.started();
+    sees(&first, &format!("not compared with {}", Crowd::name(1)));
+    first.ctl(&["upload", "test"]).done();
+
+    stop(&mut second);
+    run_with(&crowd, &mut second, 1, &shared);
+    sees(&first, &format!("is shared with {}", Crowd::name(1)));
+
+    kill_and_lose_the_disk(&mut second);
+    run_with(&crowd, &mut second, 1, &shared);
+    sees(&second, &format!("is shared with {}", Crowd::name(0)));
+    sees(&first, &format!("is shared with {}", Crowd::name(1)));
+    second.ctl(&["upload", "test"]).done();
+    until(&second, |_| std::fs::read_dir(shared.join(".nodes")).expect("markers").count() == 2);
+    assert!(![&first, &second].iter().any(|server| server.log().contains("is not shared")));
+
+    stop(&mut second);
+    assert!(
+        std::process::Command::new("cp")
+            .arg("-r")
+            .args([&shared, &copy])
+            .status()
+            .expect("cp runs")
+            .success()
+    );
+    run_with(&crowd, &mut second, 1, &copy);
+    sees(&first, &format!("is not shared with {}", Crowd::name(1)));
+}

@@ -1,0 +1,11 @@
+//! Single findings of `meerkatctl doctor`.
+
+use crate::server::Server;
+
+/// The first line of a check.
+#[track_caller]
+pub fn finding(server: &Server, check: &str) -> String {
+    let said = server.ctl(&["doctor"]).out;
+    let line = said.lines().find(|line| line.contains(&format!(" {check} ")));
+    line.unwrap_or_else(|| panic!("no {check} in {said}")).to_owned()
+}

@@ -1,0 +1,183 @@
+//! A primary that is found through Redis Sentinel, and its failovers.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use meerkat_tests::redis::sentinel::{PRIMARY, sentinel_url};
+use meerkat_tests::redis::{Kind, RedisServer};
+use server::config::Secret;
+use server::config::redis_url::RedisUrl;
+use server::plugins::redis::examine::examine;
+use server::plugins::redis::{Options, Redis};
+use server::storage::Level;
+use server::storage::cache::{Cache, Identity};
+use server::telemetry::metrics::Metrics;
+
+use crate::client::Client;
+use crate::fixture::Fixture;
+
+const BLOCK: &str = "<block xmlns='urn:xmpp:blocking'><item jid='romeo@localhost'/></block>";
+
+fn options(primary: &RedisServer, sentinels: &str) -> Options {
+    Options {
+        url: RedisUrl::parse(&primary.url_by_name()).expect("a URL"),
+        sentinels: RedisUrl::of_sentinels(sentinels),
+        authority: Some(std::fs::read(primary.authority()).expect("reads")),
+        cluster: false,
+        timeout: Duration::from_secs(2),
+        prefix: "meerkat:test:".to_owned(),
+        watch: Arc::new(Metrics::default()),
+    }
+}
+
+async fn until(what: &str, is_so: impl Fn() -> bool) {
+    let end = Instant::now() + Duration::from_secs(90);
+    while !is_so() {
+        assert!(Instant::now() < end, "never: {what}");
+        tokio::time::sleep(Duration::from_millis(100)).await;
+    }
+}
+
+async fn identity_other_than(cache: &Redis, old: Option<Identity>) -> Option<Identity> {
+    until("another identity", || cache.identity().is_some_and(|identity| Some(identity) != old)).await;
+    cache.identity()
+}
+
+fn has_synced(replica: &RedisServer) -> bool {
+    replica.ask(&["INFO", "replication"]).contains("master_link_status:up")
+}
+
+#[tokio::test]
+async fn sentinels_have_their_own_password_and_the_newest_view_wins() {
+    let old = RedisServer::start(Kind::Secure);
+    let new = old.replica();
+    assert_eq!(new.ask(&["REPLICAOF", "NO", "ONE"]), "OK");
+    // Sentinels of unrelated primaries never hear of each other, as in a network partition.
+    let sentinels = [old.sentinel(1, 0), new.sentinel(1, 3), old.sentinel(1, 0)];
+    let right = options(&old, &sentinel_url(&sentinels));
+    let found = examine(&right).await;
+    assert_eq!(
+        found.iter().map(|found| found.level).collect::<Vec<_>>(),
+        [Level::Ok, Level::Warning],
+        "{found:?}"
+    );
+    assert!(found[1].seen.contains("different primaries"), "{found:?}");
+    let was_written = |server: &RedisServer| server.ask(&["INFO", "commandstats"]).contains("cmdstat_set:");
+    assert_eq!((was_written(&old), was_written(&new)), (false, true));
+
+    let unknown = RedisUrl::parse(&old.url_by_name().replace(PRIMARY, "other")).expect("a URL");
+    for (wrong, words) in [
+        (
+            options(&old, &sentinel_url(&sentinels).replace("of-sentinels", "guessed")),
+            "storage.redis.sentinel_url",
+        ),
+        (Options { url: unknown, ..right }, "No such master"),
+    ] {
+        let found = examine(&wrong).await;
+        assert!(found[0].level == Level::Failed && found[0].seen.contains(words), "{found:?}");
+        assert!(!found[0].seen.contains("secret"), "{found:?}");
+    }
+}
+
+#[tokio::test]
+async fn an_old_primary_is_left_although_it_still_accepts_writes() {
+    let (old, new) = (RedisServer::start(Kind::Plain), RedisServer::start(Kind::Plain));
+    let sentinels = [old.sentinel(1, 0), new.sentinel(1, 1)];
+    sentinels[1].stop();
+    let cache = Redis::open(options(&old, &sentinel_url(&sentinels)));
+    let first = identity_other_than(&cache, None).await;
+    sentinels[1].start_again();
+    identity_other_than(&cache, first).await;
+    assert!(new.ask(&["INFO", "commandstats"]).contains("cmdstat_script|load"));
+}
+
+/// The same process is the primary again, with other data.
+#[tokio::test]
+async fn a_primary_that_was_a_replica_in_between_has_another_identity() {
+    let primary = RedisServer::start(Kind::Plain);
+    let sentinels = [primary.sentinel(1, 0)];
+    let cache = Redis::open(options(&primary, &sentinel_url(&sentinels)));
+    let first = identity_other_than(&cache, None).await;
+    let other = RedisServer::start(Kind::Plain).address();
+    let (host, port) = other.split_once(':').expect("an address");
+    assert_eq!(primary.ask(&["REPLICAOF", host, port]), "OK");
+    assert_eq!(primary.ask(&["REPLICAOF", "NO", "ONE"]), "OK");
+    identity_other_than(&cache, first).await;
+}
+
+async fn write(romeo: &Client, id: &str) {
+    romeo
+        .say(&format!("<message to='juliet@localhost' type='chat' id='{id}'><body>hi</body></message>"))
+        .await;
+}
+
+/// Romeo writes through both nodes until they use the cache on `primary`.
+async fn stays_blocked_until_used(fixture: &Fixture, romeos: &mut [Client; 2], primary: &RedisServer) {
+    let end = Instant::now() + Duration::from_secs(90);
+    let hits = || {
+        [0, 1].map(|node| {
+            fixture.metric(node, "meerkat_cache_operations_total{action=\"look\",outcome=\"hit\"}")
+        })
+    };
+    let before = primary.everything();
+    let mut hits_when_written = None;
+    loop {
+        for romeo in romeos.iter_mut() {
+            // With a stale block list the message would be delivered, and no error would come.
+            write(romeo, "blocked").await;
+            romeo
+                .until(|node| {
+                    node.attribute("id") == Some("blocked") && node.attribute("type") == Some("error")
+                })
+                .await;
+        }
+        let now = hits();
+        if hits_when_written.is_some_and(|then: [f64; 2]| now[0] > then[0] && now[1] > then[1]) {
+            return;
+        }
+        let is_primary = primary.ask(&["ROLE"]).starts_with("master");
+        let stored = primary.everything();
+        if hits_when_written.is_none() && is_primary && stored != before && stored.contains("\nv\n") {
+            hits_when_written = Some(now);
+        }
+        assert!(Instant::now() < end, "the new primary is not used");
+        tokio::time::sleep(Duration::from_millis(50)).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_failover_to_a_replica_that_lost_writes_makes_nothing_wrong() {
+    let first = RedisServer::start(Kind::Secure);
+    let second = first.replica();
+    until("replication", || has_synced(&second)).await;
+    let sentinels = [(); 3].map(|()| first.sentinel(2, 0));
+    let fixture = Fixture::new(&first, |config| {
+        config.storage.redis.url = Some(Secret::new(first.url_by_name()));
+        config.storage.redis.sentinel_url = Some(Secret::new(sentinel_url(&sentinels)));
+        config.storage.redis.account_seconds = 600;
+    })
+    .await;
+    fixture.create("romeo").await;
+    fixture.create("juliet").await;
+    fixture.is_shared().await;
+    let mut juliet = fixture.log_in(0, "juliet", "balcony").await;
+    let mut romeos = [fixture.log_in(0, "romeo", "a").await, fixture.log_in(1, "romeo", "b").await];
+    write(&romeos[1], "before").await;
+    juliet.until(|node| node.attribute("id") == Some("before")).await;
+    until("cached accounts on the replica", || second.everything().contains("\nv\n")).await;
+
+    // The replica keeps the old block list.
+    assert_eq!(second.ask(&["CONFIG", "SET", "masterauth", "wrong"]), "OK");
+    second.ask(&["CLIENT", "KILL", "TYPE", "master"]);
+    juliet.request("set", BLOCK).await;
+    until("a failover", || sentinels[0].ask(&["SENTINEL", "FAILOVER", PRIMARY]) == "OK").await;
+    stays_blocked_until_used(&fixture, &mut romeos, &second).await;
+
+    // After a crash the Sentinels promote the first server again by themselves.
+    until("the old primary replicates", || has_synced(&first)).await;
+    second.stop();
+    stays_blocked_until_used(&fixture, &mut romeos, &first).await;
+    juliet.request("set", "<unblock xmlns='urn:xmpp:blocking'/>").await;
+    write(&romeos[1], "after").await;
+    juliet.until(|node| node.attribute("id") == Some("after")).await;
+}
