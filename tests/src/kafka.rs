@@ -201,7 +201,8 @@ fn certificate(folder: &Path, address: &str) -> String {
         params.distinguished_name.push(DnType::CommonName, name);
     };
     let mut authority = CertificateParams::default();
-    named("An authority of the tests", &mut authority);
+    // OpenSSL would complete a client's chain with any trusted CA of the same name.
+    named(&format!("Test CA {:08x}", rand::random::<u32>()), &mut authority);
     authority.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
     let authority =
         CertifiedIssuer::self_signed(authority, KeyPair::generate().expect("a key")).expect("signs");

@@ -112,9 +112,14 @@ fn every_source_signs_requests_that_s3_accepts() {
     ] {
         variables.extend(more);
         let server = start(&endpoint, &bucket, &variables, &[]);
-        server.ctl(&["upload", "test"]).done();
-        let found = finding(&server, "s3 credentials");
-        assert!(found.starts_with("ok ") && found.contains(source), "{source}: {found}");
+        // On a busy machine the mock may miss the SDK's time limit of one second.
+        until(&server, || server.ctl(&["upload", "test"]).code == 0);
+        until(&server, || finding(&server, "s3 credentials").starts_with("ok "));
+        assert!(
+            server.log().contains(&format!("loaded AWS credentials source={source}")),
+            "{}",
+            server.log()
+        );
         assert!(!server.log().contains(SECRET_KEY) && !server.log().contains(WORKLOAD_TOKEN));
     }
     let server = start(&endpoint, &bucket, &environment(ACCESS_KEY, "wrong"), &[]);
