@@ -3,6 +3,7 @@
 # shellcheck shell=bash disable=SC2154
 
 release=$work/release
+earlier_configuration=$here/meerkat-6676382.toml
 version=$("$meerkat" --version)
 version=${version#meerkat }
 
@@ -33,40 +34,21 @@ lintian_is_content() {
   lintian --allow-root --fail-on error,warning "$package"
 }
 
-# A Debian with systemd, which is kept for the next time.
-make_root() {
-  local codename kept
-  codename=$(. /etc/os-release && echo "$VERSION_CODENAME")
-  kept=$(tests/install cache)/debian-$codename-systemd.tar
-  if [ ! -e "$kept" ]; then
-    debootstrap --variant=minbase --include=systemd,systemd-sysv,procps,libssl3,zlib1g "$codename" "$work/new" \
-      "$(apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' "Codename: $codename" | head -n 1)" || return
-    tar -C "$work/new" --exclude=./var/cache/apt --exclude=./var/lib/apt/lists -cf "$kept.$$" . && mv "$kept.$$" "$kept"
-    rm -rf "$work/new"
-  fi
-  mkdir "$root" && tar -C "$root" -xf "$kept"
-}
-
 boot() {
   "$here/boot" "$root" >"$work/boot.log" 2>&1 &
   booted=$!
-  for _ in $(seq 600); do
-    systemd=$(pgrep -P "$(pgrep -P "$booted" -x unshare)" -x systemd) &&
-      inside systemctl is-system-running --wait 2>/dev/null | grep -q running && return
-    sleep 0.1
-  done
-  cat "$work/boot.log"
-  return 1
+  systemd=$("$here/boot" --wait "$booted") || { cat "$work/boot.log"; return 1; }
 }
 
 inside() { nsenter --target "$systemd" --all --root --wd "$@"; }
 
-# The package as an earlier release would have been, with another configuration file.
+# The package as an earlier release would have been, with the configuration file of that release.
 make_earlier() {
   local folder=$work/earlier
   dpkg-deb -R "$package" "$folder"
   sed -i "s/^Version: .*/Version: 0.0.1/" "$folder/DEBIAN/control"
-  echo "# As it was." >>"$folder/etc/meerkat/meerkat.toml"
+  cp "$earlier_configuration" "$folder/etc/meerkat/meerkat.toml"
+  rm "$folder/DEBIAN/preinst"
   dpkg-deb -Zgzip -z1 --root-owner-group -b "$folder" "$root/earlier.deb"
 }
 
@@ -138,8 +120,55 @@ comes_back() {
 
 purge() {
   inside dpkg -P meerkat || return
-  ls -d "$root"/var/lib/meerkat "$root"/etc/meerkat 2>/dev/null && return 1
-  return 0
+  ! ls -d "$root"/var/lib/meerkat "$root"/etc/meerkat "$root"/var/backups/meerkat 2>/dev/null | grep .
+}
+
+# metrics_listen_on ADDRESS: a regular expression.
+metrics_listen_on() {
+  nsenter --target "$systemd" --net ss -Hltn 'sport = 9100' | tee /dev/stderr | grep -qE " $1:9100 "
+}
+
+fresh_installation() {
+  inside dpkg -i /new.deb | tee /dev/stderr | grep 'meerkatctl setup example.org' && metrics_listen_on '127\.0\.0\.1'
+}
+
+purge_keeps_backups() {
+  inside runuser -u meerkat -- meerkatctl db backup /var/backups/meerkat/first && inside dpkg -P meerkat &&
+    [ -d "$root/var/backups/meerkat/first" ]
+}
+
+# The second installation stands for every later upgrade.
+upgrade_keeps_remote_metrics() {
+  inside dpkg -i /earlier.deb && inside dpkg -i /new.deb </dev/null | tee /dev/stderr | grep 'metrics (port 9100) remain' &&
+    inside dpkg -i /new.deb </dev/null && metrics_listen_on '(\*|0\.0\.0\.0)' &&
+    cmp "$earlier_configuration" "$root/etc/meerkat/meerkat.toml" &&
+    cmp packaging/meerkat.toml "$root/etc/meerkat/meerkat.toml.dpkg-dist"
+}
+
+has_no_project_url() {
+  dpkg-deb --field "$package" Depends | grep ca-certificates && [ -z "$(dpkg-deb --field "$package" Homepage)" ] &&
+    ! dpkg-deb --fsys-tarfile "$package" | tar -xO ./usr/share/doc/meerkat/copyright | grep '^Source:'
+}
+
+takes_project_url() {
+  local maintainer='Juliet Capulet <juliet@example.org>' linked=$work/linked/${package##*/}
+  DPKG_DEB_COMPRESSOR_TYPE=none MEERKAT_PROJECT_URL=https://code.example.org/meerkat/ \
+    packaging/release --into "$work/linked" --binaries "$(dirname "$meerkat")" --maintainer "$maintainer" debian &&
+    [ "$(dpkg-deb --field "$linked" Homepage)" = https://code.example.org/meerkat ] &&
+    [ "$(dpkg-deb --field "$linked" Maintainer)" = "$maintainer" ] &&
+    ! MEERKAT_PROJECT_URL=code.example.org packaging/release --into "$work/linked" chart
+}
+
+# tests/helm installs from this index.
+makes_chart_index() {
+  local helm
+  helm=$(tests/install helm) || return
+  local PATH=${helm%/*}:$PATH
+  packaging/release --into "$work/charts" chart && TZ=Asia/Tokyo packaging/release --into "$work/charts-again" chart &&
+    diff -r "$work/charts" "$work/charts-again" && grep -x "    - meerkat-$version.tgz" "$work/charts/index.yaml" &&
+    grep "digest: $(sha256sum <"$work/charts/meerkat-$version.tgz" | cut -d' ' -f1)" "$work/charts/index.yaml" &&
+    packaging/release --into "$work/charts" --chart-url https://charts.example.org/ chart &&
+    grep -x "    - https://charts.example.org/meerkat-$version.tgz" "$work/charts/index.yaml"
 }
 
 check "a release is made" make_release "$release"
@@ -147,8 +176,11 @@ package=$release/meerkat_${version}_$(dpkg --print-architecture).deb
 check "another folder, umask and time zone make the same bytes" make_release_elsewhere
 check "gdb finds the debug symbols by the build id" finds_symbols
 check "lintian has nothing to say" lintian_is_content
+check "the package depends on the CAs, and names no home page" has_no_project_url
+check "the project's URL and the maintainer are settings of the release" takes_project_url
+check "the chart has a reproducible repository index" makes_chart_index
 root=$work/root
-check "there is a Debian to install on" make_root
+check "there is a Debian to install on" "$here/make-root" "$root"
 check "its systemd runs" boot
 check "an earlier package is made" make_earlier
 check "installed, the server serves" install_earlier
@@ -161,3 +193,6 @@ check "an upgrade restarts the server, and keeps configuration and accounts" upg
 check "removal keeps configuration and data" remove
 check "installed again, it has its accounts" comes_back
 check "purge leaves nothing" purge
+check "a fresh installation names the next step, and has its metrics on loopback" fresh_installation
+check "the backup directory takes a backup, which a purge keeps" purge_keeps_backups
+check "an upgrade keeps the metrics of an unedited configuration reachable" upgrade_keeps_remote_metrics
