@@ -1,0 +1,34 @@
+#!/usr/bin/env python3
+"""Runs docs/install.md as written, on a clean Debian in a network with its own DNS and ACME CA.
+
+    tests/guides/install.py [SCENARIO...]
+
+Needs root, the tools of `tests/packaging/run all`, and unbound, prosody, nginx, iptables, go-sendxmpp and zbar-tools.
+
+    MEERKAT_BIN       the server, with meerkatctl beside it (default: target/debug/meerkat)
+    MEERKAT_RELEASE   a directory with the Debian package (default: packaging/release makes one from MEERKAT_BIN)
+"""
+import os
+import subprocess
+import sys
+from pathlib import Path
+
+TESTS = Path(__file__).resolve().parents[1]
+
+
+def installed(name):
+    return subprocess.check_output([TESTS / "install", name], text=True).strip()
+
+
+def main():
+    """Downloads what the scenarios need, and then leaves this machine's network."""
+    target = Path(os.environ.get("CARGO_TARGET_DIR", TESTS.parent / "target"))
+    os.environ["MEERKAT_BIN"] = os.path.abspath(os.environ.get("MEERKAT_BIN", target / "debug/meerkat"))
+    os.environ["MEERKAT_TESTS_PEBBLE"] = installed("pebble")
+    os.environ["PYTHONPATH"] = os.pathsep.join(str(TESTS / name) for name in ("guides", "shared", "federation"))
+    python = f"{installed('python')}/bin/python"
+    os.execv(python, [python, "-B", "-m", "installation", *sys.argv[1:]])
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,1 @@
+"""The test of docs/install.md; tests/guides/install.py starts it."""

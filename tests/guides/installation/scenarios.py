@@ -1,0 +1,271 @@
+"""The ways through docs/install.md, each on a fresh machine. Arguments: ROOT RELEASE [SCENARIO...]."""
+import asyncio
+import contextlib
+import json
+import re
+import shutil
+import signal
+import ssl
+import sys
+import time
+import traceback
+from dataclasses import dataclass
+from pathlib import Path
+
+import lab
+from guide import Guide
+from servers import Prosody
+
+from . import internet, users
+from .internet import records_in
+from .machine import ADDRESS, GATEWAY, Machine
+from .paths import PAGE
+
+INSTALL, SETUP, RECORDS = "1. Install the package", "2. Run setup", "3. Create the DNS records"
+PORTS, ACCOUNTS, WEB_SITE = "Ports and firewall", "Accounts", "A domain that has a web site"
+CERTBOT, CERTBOT_DNS, CONFIGURE = "Get a certificate with certbot", "Use the DNS challenge", "Write the configuration"
+DOMAIN_URL, HOST_URL = "https://example.org:5443", "https://xmpp.example.org:5443"
+INVITATION = re.compile(r"(https://\S+)/invite/#(\S+)")
+# These depend on the machine that runs the test.
+RESOURCE_CHECKS = {"disk", "memory", "limits"}
+GUIDE = Guide(PAGE)
+
+
+@dataclass
+class World:
+    machine: Machine
+    zone: internet.Zone
+    prosody: Prosody
+
+    async def run(self, section):
+        """Runs the shell blocks of a section. Returns the output of each."""
+        return [await self.machine.run(block.script) for block in GUIDE.take(section, "sh")]
+
+    async def install(self):
+        self.machine.open_only(firewall_ports())
+        (output,) = await self.run(INSTALL)
+        assert "meerkatctl setup" in output, output
+
+    async def set_up(self, command, documented_records):
+        """Accepts the terms, and creates the printed records while setup waits. Returns its output."""
+        terminal = self.machine.start(command)
+        await terminal.expect(r"\[y/N\]")
+        terminal.type("y")
+        await terminal.expect("(?i)waiting")
+        printed = records_in(terminal.text)
+        assert sorted(printed) == sorted(documented_records), f"the guide shows other records than\n{terminal.text}"
+        for port in firewall_ports():
+            assert re.search(rf"\b{port}\b", internet.RECORD.sub("", terminal.text)), f"setup does not name port {port}"
+        assert not INVITATION.search(terminal.text)
+        self.zone.add(printed)
+        return await terminal.finish()
+
+    async def accept_invitation(self, output, base_url):
+        """Returns the administrator's client."""
+        link = INVITATION.search(output)
+        assert link and link[1] == base_url, output
+        token = link[2]
+        assert b"invite.js" in await users.fetch(f"{base_url}/invite/")
+        details = json.loads(await users.fetch(f"{base_url}/invite/details", token))
+        assert details["username"] == "admin" and details["expires"], details
+        assert await users.redeem(token, "mallory"), "the invitation created an account with another name"
+        assert await users.redeem(token, "admin") is None
+        for name in ("admin", "mallory"):
+            assert await users.redeem(token, name), "the invitation worked twice"
+        assert token not in self.machine.journal()
+        admin = await users.log_in("admin")
+        commands = "<query xmlns='http://jabber.org/protocol/disco#items' node='http://jabber.org/protocol/commands'/>"
+        await admin.ask(users.DOMAIN, commands, "http://jabber.org/protocol/admin#add-user")
+        return admin
+
+    async def everything_works(self, admin, base_url):
+        room = await users.uses_room_and_uploads(admin, base_url)
+        await users.loads_web_client(base_url)
+        await users.federates(admin, room, self.prosody)
+        await self.doctor_is_content()
+
+    async def doctor(self, code=0):
+        output = await self.machine.run("sudo meerkatctl doctor --json", code)
+        return json.loads(output)["data"]["server"]["doctor"]["findings"]
+
+    async def doctor_is_content(self):
+        findings = await self.doctor()
+        complaints = [one for one in findings if one["level"] != "ok" and one["check"] not in RESOURCE_CHECKS]
+        assert not complaints, json.dumps(complaints, indent=2)
+        reached = {one["check"] for one in findings if "reaches this server" in one["seen"]}
+        features = ("chat", "rooms", "pubsub", "uploads", "invitations", "web client", "federation")
+        assert reached == {f"{feature} example.org" for feature in features}, findings
+
+    async def configure_by_hand(self, text):
+        """Returns the output that has the administrator's invitation."""
+        await self.machine.run(f"sudo tee /etc/meerkat/meerkat.toml >/dev/null <<'END'\n{text}END")
+        return "\n".join(await self.run(CONFIGURE))
+
+
+def firewall_ports():
+    (block,) = GUIDE.take(PORTS, "sh")
+    return re.findall(r"\d+", block.script)
+
+
+def documented_records(section):
+    return [record for block in GUIDE.take(section, "text") for record in records_in(block.text)]
+
+
+def assert_shown(blocks, output):
+    """Every line of the guide's excerpts must be in the real output. `...` stands for text that varies or is left out."""
+    lines = [" ".join(line.split()) for line in output.splitlines()]
+    for block in blocks:
+        for shown in block.text.splitlines():
+            pattern = ".*".join(re.escape(part) for part in " ".join(shown.split()).split("..."))
+            assert any(re.fullmatch(pattern, line) for line in lines), f"{block.place}: {shown!r} is not in\n{output}"
+
+
+async def served_certificate():
+    context = ssl.create_default_context(cafile=lab.CA)
+    _, writer = await asyncio.open_connection(ADDRESS, 5223, ssl=context, server_hostname=users.DOMAIN)
+    serial = writer.get_extra_info("peercert")["serialNumber"]
+    writer.transport.abort()
+    return serial
+
+
+async def three_steps(world):
+    machine = world.machine
+    await world.install()
+    (setup,) = GUIDE.take(SETUP, "sh")
+    output = await world.set_up(setup.script, documented_records(SETUP))
+    assert_shown([*GUIDE.take(SETUP, "text"), *GUIDE.take(RECORDS, "text")], output)
+    assert users.decode_qr_code(output) == INVITATION.search(output)[0]
+    admin = await world.accept_invitation(output, DOMAIN_URL)
+    message = await users.first_message(admin)
+    print(f"{machine.transcript()}\nThe client of admin@example.org received: {message}")
+    print(f"Commands from a clean Debian to the first message: {len(machine.terminals)}\n")
+    await world.everything_works(admin, DOMAIN_URL)
+
+    invite, register, doctor = GUIDE.take(ACCOUNTS, "sh") + GUIDE.take("Check the installation", "sh")
+    assert await users.redeem(INVITATION.search(await machine.run(invite.script))[2], "romeo") is None
+    terminal = machine.start(register.script)
+    for prompt in ("Password:", "Once more:"):
+        await terminal.expect(prompt)
+        terminal.type(users.PASSWORD)
+    await terminal.finish()
+    await users.log_in("juliet")
+    await machine.run(doctor.script)
+    assert "127.0.0.1" in machine.as_root("grep -A 1 listen.metrics /etc/meerkat/meerkat.toml")
+
+    # Neither a second run nor a restart orders another certificate.
+    serial = await served_certificate()
+    assert not INVITATION.search(await machine.run(f"{setup.script.strip()} --accept-terms </dev/null"))
+    await machine.run("sudo systemctl restart meerkat")
+    assert await served_certificate() == serial
+
+
+async def web_site(world):
+    (redirect,) = GUIDE.take(WEB_SITE, "nginx")
+    await internet.start_web_site(world.zone, redirect.text)
+    await world.install()
+    (setup,) = GUIDE.take(WEB_SITE, "sh")
+    output = await world.set_up(setup.script, documented_records(WEB_SITE))
+    await world.everything_works(await world.accept_invitation(output, HOST_URL), HOST_URL)
+
+
+async def dns_hook(world):
+    await internet.start_web_site(world.zone)
+    await world.install()
+    (setup,) = GUIDE.take(WEB_SITE, "sh")
+    output = await world.set_up(f"{setup.script.strip()} --dns-hook http://{internet.PROVIDER}", documented_records(WEB_SITE))
+    await users.first_message(await world.accept_invitation(output, HOST_URL))
+    await world.doctor_is_content()
+
+
+async def certbot(world):
+    machine = world.machine
+    await world.install()
+    world.zone.add(documented_records(SETUP))
+    await world.run(CERTBOT)
+    (settings,) = GUIDE.take(CONFIGURE, "toml")
+    output = await world.configure_by_hand(re.sub(r"(?m)^http_url.*\n", "", settings.text))
+    admin = await world.accept_invitation(output, DOMAIN_URL)
+    await users.first_message(admin)
+    await world.doctor_is_content()
+
+    # The hook belongs to this certificate alone, and runs again at its renewal.
+    installed = machine.root / "etc/meerkat/tls/fullchain.pem"
+    before, serial = installed.read_text(), await served_certificate()
+    world.zone.add([f"mail.example.org. 3600 IN A {ADDRESS}"])
+    renew = "sudo certbot renew --force-renewal --no-random-sleep-on-renew --cert-name"
+    await machine.run(f"sudo certbot certonly --non-interactive --standalone -d mail.example.org; {renew} mail.example.org")
+    assert installed.read_text() == before
+    await machine.run(f"{renew} meerkat")
+
+    async def is_renewed():
+        return await served_certificate() != serial
+    await lab.until(is_renewed, "the renewed certificate")
+    await users.first_message(admin)
+
+
+async def certbot_dns(world):
+    await internet.start_web_site(world.zone)
+    await world.install()
+    world.zone.add(documented_records(WEB_SITE))
+    # The operator's script for the provider's API.
+    world.machine.write("/usr/local/sbin/add-acme-record", f"""#!/usr/bin/python3
+import json, os, urllib.request
+challenge = {{"fqdn": f"_acme-challenge.{{os.environ['CERTBOT_DOMAIN']}}.", "value": os.environ["CERTBOT_VALIDATION"]}}
+urllib.request.urlopen("http://{internet.PROVIDER}/present", json.dumps(challenge).encode())
+""").chmod(0o755)
+    await world.run(CERTBOT_DNS)
+    (settings,) = GUIDE.take(CONFIGURE, "toml")
+
+    # Without general.http_url the URLs lead to the web site.
+    await world.configure_by_hand(re.sub(r"(?m)^(http_url|admins).*\n", "", settings.text))
+    failed = {one["check"]: one["advice"] for one in await world.doctor(code=1) if one["level"] == "failed"}
+    assert failed.keys() == {f"{feature} example.org" for feature in ("uploads", "invitations", "web client")}, failed
+    assert all(f'general.http_url = "{HOST_URL}"' in advice for advice in failed.values()), failed
+    (invitation,) = json.loads(await world.machine.run("sudo meerkatctl --json invite list"))["data"]["invite"]["list"]
+    await world.machine.run(f"sudo meerkatctl invite revoke --id={invitation['id']}")
+
+    output = await world.configure_by_hand(settings.text)
+    await world.everything_works(await world.accept_invitation(output, HOST_URL), HOST_URL)
+
+
+# Each with the name that /etc/hosts gives to the machine.
+SCENARIOS = {three_steps: "example.org", web_site: "xmpp.example.org", dns_hook: "xmpp.example.org", certbot: "example.org",
+             certbot_dns: "xmpp.example.org"}
+
+
+async def passes(scenario, template, release, zone):
+    started = time.monotonic()
+    with contextlib.ExitStack() as cleanup:
+        lab.CLEANUP.set(cleanup)
+        zone.clear()
+        machine = await Machine(template, release, SCENARIOS[scenario]).boot()
+        prosody = await Prosody().start()
+        try:
+            await scenario(World(machine, zone, prosody))
+        except Exception:
+            journal = machine.as_root("journalctl --no-pager --unit meerkat --lines 20")
+            print(f"FAILED  {scenario.__name__}\n{traceback.format_exc()}{journal}{prosody.log()[-2000:]}", flush=True)
+            return False
+    print(f"ok      {scenario.__name__} ({time.monotonic() - started:.0f} s)", flush=True)
+    return True
+
+
+async def main(template, release, *names):
+    asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, asyncio.current_task().cancel)
+    with contextlib.ExitStack() as cleanup:
+        lab.CLEANUP.set(cleanup)
+        cleanup.callback(shutil.rmtree, lab.FOLDER)
+        known = {scenario.__name__: scenario for scenario in SCENARIOS}
+        assert set(names) <= known.keys(), f"the scenarios are {', '.join(known)}"
+        zone = await internet.start()
+        # The machine's network moves from the loopback interface to its uplink.
+        lab.shell(f"ip address delete {GATEWAY}/24 dev lo")
+        results = [await passes(known[name], Path(template), Path(release), zone) for name in names or known]
+    if all(results) and not names:
+        GUIDE.skip("Build the package", "the tools are installed already; the last block made the package under test")
+        GUIDE.assert_covered()
+    return int(not all(results))
+
+
+if __name__ == "__main__":
+    sys.exit(asyncio.run(main(*sys.argv[1:])))
