@@ -8,6 +8,8 @@ use crate::config::{Config, MainStore};
 const IDLE: u64 = 64;
 /// The least and the most descriptors reserved for probes, the control socket, peers, files and outgoing connections.
 const RESERVE: (u64, u64) = (128, 1_024);
+/// This many free descriptors below the reserve count as none: they come and go with every request.
+const NEARLY: u64 = 16;
 
 /// The limits of this process. `u64::MAX` means unlimited.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -86,6 +88,12 @@ impl Budget {
     /// The approximate number of public connections that fit.
     pub fn capacity(self, limit: u64) -> u64 {
         self.ceiling(limit).saturating_sub(IDLE)
+    }
+
+    /// Whether this process has so many files open that it refuses connections, or is about to.
+    pub fn is_exhausted(self, limit: u64) -> bool {
+        let open = std::fs::read_dir("/proc/self/fd").map_or(0, Iterator::count) as u64;
+        open + NEARLY >= self.ceiling(limit)
     }
 
     pub fn fits(self, limit: u64) -> bool {

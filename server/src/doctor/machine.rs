@@ -126,7 +126,9 @@ fn open_files(config: &Config, is_server: bool) -> Finding {
         budget.capacity(limit),
         config.limits.connections
     );
-    if limit < OPEN_FILES_FAILED {
+    if is_server && budget.is_exhausted(limit) {
+        Finding::failed("limits", format!("{seen}; it is full, and refuses new connections"), budget.advice())
+    } else if limit < OPEN_FILES_FAILED {
         Finding::failed("limits", seen, budget.advice())
     } else if budget.fits(limit) {
         Finding::ok("limits", seen)
