@@ -8,7 +8,7 @@ use tempfile::TempDir;
 
 use crate::client::Client;
 use crate::crowd::{Crowd, stop, until, up};
-use crate::server::tool;
+use crate::server::{Said, Server, tool};
 
 /// The page's block of commands that has this word.
 fn commands(word: &str) -> String {
@@ -25,6 +25,10 @@ fn folder() -> TempDir {
     let folder = TempDir::new().expect("a folder");
     std::fs::set_permissions(folder.path(), PermissionsExt::from_mode(0o777)).expect("ours");
     folder
+}
+
+fn forget_cluster(server: &Server) -> Said {
+    tool(&["db", "forgetCluster", "--data", server.data().to_str().expect("UTF-8")], "")
 }
 
 #[test]
@@ -45,6 +49,7 @@ fn a_cluster_goes_on_with_a_dump_from_before_one_of_its_nodes() {
     let third = crowd.start(2);
     third.started();
     servers.push(third);
+    assert!(forget_cluster(&servers[0]).refused().contains("stop it"));
     servers.iter_mut().for_each(stop);
 
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
@@ -55,7 +60,7 @@ fn a_cluster_goes_on_with_a_dump_from_before_one_of_its_nodes() {
     let arguments = accept.split_whitespace().skip(1).chain(["--config", config.to_str().expect("UTF-8")]);
     assert!(tool(&arguments.collect::<Vec<_>>(), "").done().starts_with("Accepted the database"));
     for (number, server) in (0..).zip(&mut servers) {
-        std::fs::remove_dir_all(server.data().join("cluster")).expect("it is there");
+        assert!(forget_cluster(server).done().starts_with("Deleted "));
         crowd.run(server, number, &[]);
     }
     for server in &servers {
@@ -69,16 +74,28 @@ fn a_cluster_goes_on_with_a_dump_from_before_one_of_its_nodes() {
     assert!(heard.contains("saved") && !heard.contains("too late"), "{heard}");
 }
 
+/// After a restore, a seed that has not joined yet presents the identity of the previous cluster. Here a node of another
+/// database gives that answer, because it keeps giving it.
 #[test]
-fn a_physical_backup_has_the_accounts() {
-    let postgres = PostgresServer::start("");
+fn another_identity_is_final_only_when_no_other_node_is_joining() {
+    let mut crowd = Crowd::new(48);
+    let _foreign = crowd.joined(1);
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
-    runtime
-        .block_on(postgres.execute("postgres", "CREATE TABLE account AS SELECT 'juliet@localhost' AS jid"));
-    let folder = folder();
-    PostgresServer::shell(&commands("pg_basebackup"), folder.path(), &postgres.url("postgres"));
-    // It reads its log, answers, and ends.
-    let look = "echo 'SELECT jid FROM account' | postgres --single -D backup postgres";
-    let found = PostgresServer::shell(look, folder.path(), "");
-    assert!(found.contains("juliet@localhost"), "{found}");
+    crowd.url = runtime.block_on(PostgresServer::shared().database());
+    let seeds = crowd.address(0);
+    let (plain, seeded) =
+        ([("MASTER_ORDINAL", "1")], [("MASTER_ORDINAL", "1"), ("MEERKAT__CLUSTER__SEEDS", &*seeds)]);
+    let [mut first, mut second, mut third] = [(); 3].map(|()| Server::absent());
+    crowd.run(&mut first, 1, &plain);
+    first.started();
+    stop(&mut first);
+
+    crowd.run(&mut third, 3, &seeded);
+    assert_eq!(third.wait(), Some(2), "{}", third.log());
+    crowd.run(&mut second, 2, &plain);
+    second.wait_for_log(" joining ");
+    crowd.run(&mut third, 3, &seeded);
+    third.wait_for_log("none of its nodes answers yet");
+    crowd.run(&mut first, 1, &plain);
+    until(&third, |server| server.ctl(&["started", "--timeout", "1"]).code == 0 && up(server).len() == 3);
 }

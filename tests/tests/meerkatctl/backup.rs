@@ -154,8 +154,8 @@ fn a_backup_is_whole_or_not_there() {
         there,
         format!("{} is there already, and is not written over: name another", backup.display())
     );
-    let nowhere = folder.join("nowhere/backup");
-    assert!(back_up(&server, &nowhere).refused().contains("nowhere/backup.unfinished: No such file"));
+    back_up(&server, &folder.join("new/parents/backup/")).done();
+    assert!(folder.join("new/parents/backup/meerkat.db").is_file());
     fs::create_dir(folder.join("next.unfinished")).expect("a folder");
     assert!(back_up(&server, &folder.join("next")).refused().contains("or was left by one that was cut off"));
 

@@ -6,10 +6,12 @@ use crate::server::{Server, run};
 
 #[test]
 fn what_it_prints_is_short_and_the_command_works_as_printed() {
-    let server = Server::start();
+    // No warning about the open-file limit of this machine.
+    let server = Server::start_with(&[("MEERKAT__LIMITS__CONNECTIONS", "100")]);
     let log = server.log();
     let said: Vec<&str> = log.lines().filter(|line| !line.contains("Z  INFO ")).collect();
-    assert!(said.len() <= 11, "{log}");
+    assert!(said.len() <= 13, "{log}");
+    assert!(log.contains("`meerkatctl setup DOMAIN`"), "{log}");
     let version = env!("CARGO_PKG_VERSION");
     assert_eq!(said[0], format!("Meerkat {version} serves localhost"));
     let port = server.client_port().port();

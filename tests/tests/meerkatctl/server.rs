@@ -6,6 +6,7 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
 use std::sync::OnceLock;
+use std::time::{Duration, Instant};
 
 use serde_json::Value;
 use tempfile::TempDir;
@@ -49,9 +50,13 @@ impl Server {
 
     /// Starts the process, and does not wait.
     pub fn run(&mut self, variables: &[(&str, &str)]) {
+        self.spawn(self.command(variables));
+    }
+
+    pub fn spawn(&mut self, mut command: Command) {
         let log = File::options().create(true).append(true).open(self.log_file()).expect("a log");
         let errors = log.try_clone().expect("a log");
-        let child = self.command(variables).stdout(log).stderr(errors).spawn();
+        let child = command.stdout(log).stderr(errors).spawn();
         let child = child.expect("the server starts");
         self.child = Some(child);
     }
@@ -83,6 +88,11 @@ impl Server {
         ];
         command.envs(usual).envs(variables.iter().copied());
         command
+    }
+
+    /// `command`, as the last arguments of a program that executes them.
+    pub fn wrapped(&self, wrapper: &[&str], variables: &[(&str, &str)]) -> Command {
+        wrap(wrapper, &self.command(variables))
     }
 
     pub fn ctl(&self, arguments: &[&str]) -> Said {
@@ -137,8 +147,21 @@ impl Server {
         fs::read_to_string(self.log_file()).expect("the log")
     }
 
+    #[track_caller]
+    pub fn wait_for_log(&self, text: &str) {
+        let begun = Instant::now();
+        while !self.log().contains(text) {
+            assert!(begun.elapsed() < Duration::from_secs(60), "{text} is not in {}", self.log());
+            std::thread::sleep(Duration::from_millis(20));
+        }
+    }
+
+    pub fn pid(&self) -> u32 {
+        self.child.as_ref().expect("it runs").id()
+    }
+
     pub fn signal(&self, signal: &str) {
-        let pid = self.child.as_ref().expect("it runs").id().to_string();
+        let pid = self.pid().to_string();
         assert!(Command::new("kill").args([signal, &pid]).status().expect("kill runs").success());
     }
 
@@ -196,6 +219,27 @@ pub fn run(mut command: Command, input: &str) -> Said {
     let Output { status, stdout, stderr } = child.wait_with_output().expect("it ends");
     let text = |bytes| String::from_utf8(bytes).expect("UTF-8");
     Said { code: status.code().expect("an exit code"), out: text(stdout), error: text(stderr) }
+}
+
+/// Runs a command on a pseudo-terminal. Both of its outputs are in `out`.
+pub fn on_terminal(command: &Command) -> Said {
+    let spawn = "import os, pty, sys; sys.exit(os.waitstatus_to_exitcode(pty.spawn(sys.argv[1:])))";
+    run(wrap(&["python3", "-c", spawn], command), "")
+}
+
+fn wrap(wrapper: &[&str], inner: &Command) -> Command {
+    let mut command = Command::new(wrapper[0]);
+    command.args(&wrapper[1..]).arg(inner.get_program()).args(inner.get_args()).stdin(Stdio::null());
+    for (name, value) in inner.get_envs() {
+        match value {
+            Some(value) => command.env(name, value),
+            None => command.env_remove(name),
+        };
+    }
+    if let Some(folder) = inner.get_current_dir() {
+        command.current_dir(folder);
+    }
+    command
 }
 
 pub struct Binaries {

@@ -1,0 +1,103 @@
+//! What an operator is told at the start and by `meerkat --check`, and what does not stop a server.
+
+use std::fs::{self, Permissions};
+use std::os::unix::fs::{PermissionsExt, chown};
+use std::process::Command;
+
+use crate::server::{Server, binaries, on_terminal, run};
+
+/// Runs its arguments in a network namespace in which another program has port 9100.
+const PORT_TAKEN: [&str; 5] = [
+    "unshare",
+    "--net",
+    "python3",
+    "-c",
+    "import os, socket, sys; os.system('ip link set lo up'); taken = socket.create_server(('', 9100)); \
+     taken.set_inheritable(True); os.execv(sys.argv[1], sys.argv[1:])",
+];
+const METRICS_PORT: &str = "MEERKAT__LISTEN__METRICS__0__PORT";
+
+#[test]
+fn only_a_configured_metrics_port_has_to_be_free() {
+    for variables in [&[][..], &[("MEERKAT__LISTEN__METRICS__0__IP", "127.0.0.1")]] {
+        let mut server = Server::absent();
+        let mut command = server.wrapped(&PORT_TAKEN, variables);
+        command.env_remove(METRICS_PORT);
+        server.spawn(command);
+        server.started();
+        let log = server.log();
+        assert_eq!(log.matches(":9100 (listen.metrics[0].port)").count(), 1, "{log}");
+    }
+    let server = Server::absent();
+    let said = run(server.wrapped(&PORT_TAKEN, &[(METRICS_PORT, "9100")]), "");
+    assert!(said.code == 1 && said.error.contains("cannot listen on [::]:9100"), "{}", said.error);
+}
+
+#[test]
+fn a_permission_error_names_the_owner_and_the_user() {
+    let server = Server::absent();
+    fs::set_permissions(server.folder(), Permissions::from_mode(0o755)).expect("our folder");
+    fs::create_dir(server.data()).expect("a folder");
+    fs::set_permissions(server.data(), Permissions::from_mode(0o755)).expect("our folder");
+    // The binaries may be in a directory that the user cannot enter, so the shell opens them first.
+    let user =
+        ["sh", "-c", "exec setpriv --reuid 4321 --regid 4322 --clear-groups /proc/self/fd/3 \"$@\" 3<\"$0\""];
+    let expected = |name: &str, mode: &str| {
+        format!(
+            "{}{name} belongs to user root (0) and group root (0) with mode {mode}, and this process runs as user \
+             4321 with group 4322, which cannot write to it",
+            server.data().display()
+        )
+    };
+    let said = run(server.wrapped(&user, &[]), "");
+    assert!(said.code == 1 && said.error.contains(&expected("", "0755")), "{}", said.error);
+    assert!(said.error.contains("chown -R 4321:4322") && said.error.contains("fsGroup"), "{}", said.error);
+    let mut migrate = Command::new(user[0]);
+    migrate.args(&user[1..]).arg(&binaries().tool).args(["db", "migrate", "--data"]).arg(server.data());
+    let why = run(migrate, "").refused();
+    assert!(why.contains(&expected("", "0755")), "{why}");
+
+    chown(server.data(), Some(4321), None).expect("the tests run as root");
+    let database = server.file("data/meerkat.db", "");
+    fs::set_permissions(database, Permissions::from_mode(0o600)).expect("our file");
+    let said = run(server.wrapped(&user, &[]), "");
+    assert!(said.code == 1 && said.error.contains(&expected("/meerkat.db", "0600")), "{}", said.error);
+}
+
+#[test]
+fn check_reports_unreadable_files_and_gives_a_person_a_verdict() {
+    let server = Server::absent();
+    let (readable, folder) = (server.file("ca.pem", ""), server.folder());
+    let text = format!(
+        "[general]\nhosts = ['example.org']\n[s2s]\nca = {readable:?}\n[storage.disk]\npath = 'not-yet'\n\
+         [[tls.certificates]]\ncertificate = 'missing.crt'\nkey = {folder:?}\n"
+    );
+    let check = || {
+        let mut command = Command::new(&binaries().server);
+        command.arg("--check").arg("--config").arg(server.file("meerkat.toml", &text));
+        command
+    };
+    let said = run(check(), "");
+    let warnings = format!(
+        "warning: tls.certificates[0].certificate: cannot read missing.crt: No such file or directory (os error 2)\n\
+         warning: tls.certificates[0].key: cannot read {}: is a directory\n",
+        folder.display()
+    );
+    assert_eq!((said.code, said.error), (0, warnings));
+    assert!(said.out.contains("\n[limits]\n") && !said.out.contains("is valid"), "{}", said.out);
+
+    let said = on_terminal(&check());
+    assert!(said.code == 0 && said.out.lines().count() < 12, "{}", said.out);
+    assert!(said.out.contains("general.hosts = [\"example.org\"]"), "{}", said.out);
+    assert!(said.out.trim_end().ends_with("meerkat.toml) is valid, with 2 warnings."), "{}", said.out);
+}
+
+#[test]
+fn the_first_lines_have_the_urls_of_the_domain() {
+    let domain = ("MEERKAT__GENERAL__HOSTS", "[\"example.org\"]");
+    let log = Server::start_with(&[domain]).log();
+    assert!(log.contains("  HTTP      https://example.org:"), "{log}");
+    assert!(!log.contains("https://localhost") && !log.contains("Ctrl-C") && !log.contains("setup"), "{log}");
+    let log = Server::start_with(&[domain, ("MEERKAT__GENERAL__HTTP_URL", "https://chat.example.org")]).log();
+    assert!(log.contains("  HTTP      https://chat.example.org/ ("), "{log}");
+}
