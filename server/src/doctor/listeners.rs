@@ -44,6 +44,13 @@ async fn of_server(config: &Config, listening: &Listening) -> Vec<Finding> {
         let key = format!("listen.metrics[{index}]");
         findings.push(found(format!("metrics {address}"), &key, metrics(own(*address))).await);
     }
+    if listening.metrics.len() < config.listen.metrics.len() {
+        findings.push(Finding::warning(
+            "metrics",
+            "the default port was in use at the start, so /metrics, /healthz and /readyz are not served there",
+            "set another port in [[listen.metrics]] and restart; Prometheus' node exporter also uses 9100",
+        ));
+    }
     findings
 }
 
@@ -152,8 +159,8 @@ fn of_configuration(config: &Config) -> Vec<Finding> {
     let listen = &config.listen;
     let c2s = listen.c2s.iter().map(|listener| ("c2s", listener.ip, listener.port));
     let http = listen.http.iter().map(|listener| ("http", listener.ip, listener.port));
-    let metrics = listen.metrics.iter().map(|listener| ("metrics", listener.ip, listener.port));
-    let needed = c2s.chain(http).chain(metrics).map(|(kind, ip, port)| free(kind, ip, port));
+    let metrics = listen.metrics.iter().map(|at| (free("metrics", at.ip, at.port), at.is_optional()));
+    let needed = c2s.chain(http).map(|(kind, ip, port)| free(kind, ip, port));
     let default = Listen::default();
     let s2s = listen.s2s.iter().map(|at| (free("s2s", at.ip, at.port), listen.s2s == default.s2s));
     let components = listen
@@ -165,7 +172,7 @@ fn of_configuration(config: &Config) -> Vec<Finding> {
         true => Finding { level: finding.level.min(Level::Warning), ..finding },
         false => finding,
     };
-    needed.chain(s2s.chain(components).map(lenient)).collect()
+    needed.chain(metrics.chain(s2s).chain(components).map(lenient)).collect()
 }
 
 fn free(kind: &str, ip: IpAddr, port: u16) -> Finding {

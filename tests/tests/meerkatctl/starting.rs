@@ -27,8 +27,14 @@ fn only_a_configured_metrics_port_has_to_be_free() {
         server.started();
         let log = server.log();
         assert_eq!(log.matches(":9100 (listen.metrics[0].port)").count(), 1, "{log}");
+        let report = server.ctl(&["doctor"]).out;
+        assert!(report.contains("the default port was in use at the start"), "{report}");
     }
     let server = Server::absent();
+    let mut doctor = Command::new(PORT_TAKEN[0]);
+    doctor.args(&PORT_TAKEN[1..]).arg(&binaries().tool).args(["doctor", "--data"]).arg(server.data());
+    let report = run(doctor, "").out;
+    assert!(report.lines().any(|line| line.starts_with("warning  metrics [::]:9100")), "{report}");
     let said = run(server.wrapped(&PORT_TAKEN, &[(METRICS_PORT, "9100")]), "");
     assert!(said.code == 1 && said.error.contains("cannot listen on [::]:9100"), "{}", said.error);
 }
