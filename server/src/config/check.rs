@@ -264,10 +264,10 @@ impl Check<'_> {
         if !cfg!(feature = "kafka") {
             self.fault("storage.kafka.brokers".into(), Fault::NotCompiled { feature: "kafka" });
         }
-        if kafka.sasl.is_some() && kafka.username.is_empty() {
+        if kafka.uses_password() && kafka.username.is_empty() {
             self.fault("storage.kafka.username".into(), Fault::Needed { by: "storage.kafka.sasl" });
         }
-        if kafka.sasl.is_some() && kafka.password.is_none() {
+        if kafka.uses_password() && kafka.password.is_none() {
             self.fault("storage.kafka.password".into(), Fault::Needed { by: "storage.kafka.sasl" });
         }
         let topics = kafka.topics.all().into_iter().filter_map(|(topic, name)| {

@@ -65,6 +65,7 @@ pub async fn of_server(
     let mut findings = settings::of_server(configured, config_option, data_option);
     let subject = Subject { config, configured, data_dir, listening: Some(listening), node: Some(node) };
     findings.extend(Box::pin(examine(&subject)).await);
+    findings.extend(node.examine_shared_directories().await);
     Report::new(findings)
 }
 

@@ -360,7 +360,7 @@ impl Metrics {
     fn errors(&self, page: &mut Page) -> fmt::Result {
         page.counters(
             "meerkat_refusals",
-            "How often each bound bit; the label is the end of a key of config/meerkat.toml.",
+            "Operations rejected or throttled, by limit. The label is the end of a key of config/meerkat.toml, or open_files.",
             &self.refusals,
         )?;
         page.counters("meerkat_stream_errors", "Stream errors sent.", &self.stream_errors)?;
