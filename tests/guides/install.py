@@ -6,7 +6,7 @@
 Needs root, the tools of `tests/packaging/run all`, and unbound, prosody, nginx, iptables, go-sendxmpp and zbar-tools.
 
     MEERKAT_BIN       the server, with meerkatctl beside it (default: target/debug/meerkat)
-    MEERKAT_RELEASE   a directory with the Debian package (default: packaging/release makes one from MEERKAT_BIN)
+    MEERKAT_RELEASE   a directory with the Debian package and the archive (default: packaging/release makes them from MEERKAT_BIN)
 """
 import os
 import subprocess

@@ -8,9 +8,8 @@ from pathlib import Path
 
 from guide import Guide
 
-from .paths import CHECKOUT, PAGE
+from .paths import BUILD, CHECKOUT, PAGE
 
-BUILD = "Build the package"
 # certbot is installed beforehand, because the test's network has no Debian mirror. debootstrap misses its cffi dependency.
 PACKAGES = ["sudo", "certbot", "python3-cffi-backend"]
 

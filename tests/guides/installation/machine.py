@@ -80,7 +80,8 @@ class Machine:
         # The only differences from a real machine: Pebble stands in for Let's Encrypt, and its root is trusted.
         self.write("/etc/acme-environment", f"MEERKAT__TLS__ACME__DIRECTORY={internet.DIRECTORY}\n")
         self.write("/etc/sudoers.d/operator",
-                   f"Defaults!/usr/bin/meerkatctl env_file=/etc/acme-environment\n{USER} ALL=(ALL) NOPASSWD: ALL\n")
+                   "Defaults!/usr/bin/meerkatctl,/usr/local/bin/meerkatctl env_file=/etc/acme-environment\n"
+                   f"{USER} ALL=(ALL) NOPASSWD: ALL\n")
         with open(self.root / "etc/letsencrypt/cli.ini", "a") as settings:
             settings.write(f"\nserver = {internet.DIRECTORY}\n")
         internet.write_authorities(self.root / "usr/local/share/ca-certificates")
@@ -96,7 +97,7 @@ class Machine:
         lab.shell(f"ip address add {GATEWAY}/24 dev uplink && ip link set uplink up")
         self._network(f"ip address add {ADDRESS}/24 dev eth0 && ip link set eth0 up && ip route add default via {GATEWAY}")
         self.as_root(f"update-ca-certificates 2>&1 && useradd --create-home --shell /bin/bash {USER} && chmod 755 /home/{USER}")
-        for package in self._release.glob("*.deb"):
+        for package in [*self._release.glob("*.deb"), *self._release.glob("*-linux.tar.gz")]:
             shutil.copy(package, self.root / "home" / USER)
         return self
 

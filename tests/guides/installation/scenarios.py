@@ -9,7 +9,7 @@ import ssl
 import sys
 import time
 import traceback
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 
 import lab
@@ -19,7 +19,7 @@ from servers import Prosody
 from . import internet, users
 from .internet import records_in
 from .machine import ADDRESS, GATEWAY, Machine
-from .paths import PAGE
+from .paths import BUILD, PAGE
 
 INSTALL, SETUP, RECORDS = "1. Install the package", "2. Run setup", "3. Create the DNS records"
 PORTS, ACCOUNTS, WEB_SITE = "Ports and firewall", "Accounts", "A domain that has a web site"
@@ -36,13 +36,15 @@ class World:
     machine: Machine
     zone: internet.Zone
     prosody: Prosody
+    ports: list[str] = field(default_factory=list)
 
     async def run(self, section):
         """Runs the shell blocks of a section. Returns the output of each."""
         return [await self.machine.run(block.script) for block in GUIDE.take(section, "sh")]
 
-    async def install(self):
-        self.machine.open_only(firewall_ports())
+    async def install(self, without_port=None):
+        self.ports = [port for port in firewall_ports() if port != without_port]
+        self.machine.open_only(self.ports)
         (output,) = await self.run(INSTALL)
         assert "meerkatctl setup" in output, output
 
@@ -51,11 +53,10 @@ class World:
         terminal = self.machine.start(command)
         await terminal.expect(r"\[y/N\]")
         terminal.type("y")
-        await terminal.expect("(?i)waiting")
+        await terminal.expect("Waiting for DNS")
         printed = records_in(terminal.text)
         assert sorted(printed) == sorted(documented_records), f"the guide shows other records than\n{terminal.text}"
-        for port in firewall_ports():
-            assert re.search(rf"\b{port}\b", internet.RECORD.sub("", terminal.text)), f"setup does not name port {port}"
+        assert re.findall(r"(?m)^  (\d+) ", terminal.text) == self.ports, f"the guide opens other ports than\n{terminal.text}"
         assert not INVITATION.search(terminal.text)
         self.zone.add(printed)
         return await terminal.finish()
@@ -170,10 +171,30 @@ async def web_site(world):
 
 async def dns_hook(world):
     await internet.start_web_site(world.zone)
-    await world.install()
+    await world.install(without_port="80")
     (setup,) = GUIDE.take(WEB_SITE, "sh")
     output = await world.set_up(f"{setup.script.strip()} --dns-hook http://{internet.PROVIDER}", documented_records(WEB_SITE))
     await users.first_message(await world.accept_invitation(output, HOST_URL))
+    await world.doctor_is_content()
+
+
+async def archive(world):
+    """Also the detours: setup is declined, has no terminal, and times out."""
+    machine, settings = world.machine, world.machine.root / "etc/meerkat/meerkat.toml"
+    await world.run("Without the package")
+    setup = GUIDE.take(SETUP, "sh")[0].script.strip()
+    terminal = machine.start(setup)
+    await terminal.expect(r"\[y/N\]")
+    terminal.type("")
+    await terminal.finish(code=1)
+    assert "--accept-terms" in await machine.run(f"{setup} </dev/null", code=2)
+    assert not settings.exists()
+    output = await machine.run(f"{setup} --accept-terms --timeout 1 </dev/null", code=1)
+    assert "timed out waiting for DNS" in output and not INVITATION.search(output), output
+    world.zone.add(records_in(output))
+    output = await machine.run(f"set -o pipefail; {setup} </dev/null | cat")
+    await users.first_message(await world.accept_invitation(output, DOMAIN_URL))
+    await machine.run("sudo systemctl restart meerkat")
     await world.doctor_is_content()
 
 
@@ -229,8 +250,8 @@ urllib.request.urlopen("http://{internet.PROVIDER}/present", json.dumps(challeng
 
 
 # Each with the name that /etc/hosts gives to the machine.
-SCENARIOS = {three_steps: "example.org", web_site: "xmpp.example.org", dns_hook: "xmpp.example.org", certbot: "example.org",
-             certbot_dns: "xmpp.example.org"}
+SCENARIOS = {three_steps: "example.org", web_site: "xmpp.example.org", dns_hook: "xmpp.example.org", archive: "example.org",
+             certbot: "example.org", certbot_dns: "xmpp.example.org"}
 
 
 async def passes(scenario, template, release, zone):
@@ -262,7 +283,8 @@ async def main(template, release, *names):
         lab.shell(f"ip address delete {GATEWAY}/24 dev lo")
         results = [await passes(known[name], Path(template), Path(release), zone) for name in names or known]
     if all(results) and not names:
-        GUIDE.skip("Build the package", "the tools are installed already; the last block made the package under test")
+        tools, _made_the_release = GUIDE.take(BUILD)
+        print(f"not run: {tools.place}: the build tools are installed already")
         GUIDE.assert_covered()
     return int(not all(results))
 
