@@ -1,9 +1,11 @@
 # The image of Meerkat: `docker build -f docker/Dockerfile -t meerkat .` in the repository's root, with BuildKit.
-# docs/docker.md says what it can be told.
+# docs/docker.md lists the build arguments.
 ARG RUST=rust:1.95.0-slim-bookworm@sha256:d7482085ff5b415f84dba5647ae71606650bdef00db7aeb69f4b3d170c3e4082
 ARG DEBIAN=debian:bookworm-20261104-slim@sha256:734a72b3d6142a71993b4bc580ca01d8ca687f77a2c422d96a961d3376b179bc
 # `compiled` from this checkout, or `prebuilt`: docker/binaries/ARCH/meerkat and meerkatctl.
 ARG BINARIES=compiled
+# The stage `meerkat`, or an image in a registry. See the last line.
+ARG IMAGE=meerkat
 
 # Compilers run on the building machine, for whatever architecture: under emulation it would take hours.
 FROM --platform=$BUILDPLATFORM ${RUST} AS dependencies
@@ -34,6 +36,8 @@ FROM dependencies AS compiler
 COPY xmpp-core xmpp-core
 COPY cluster cluster
 COPY server server
+# Declared in this stage, so that another value keeps the layer of the dependencies.
+ARG MEERKAT_PROJECT_URL=""
 # Cargo goes by times, and the copied sources are older than the empty packages that it has compiled.
 RUN touch ./*/src/lib.rs server/src/bin/*.rs && \
     cargo build --locked --offline --profile dist -p server --no-default-features --features "$FEATURES" && \
@@ -63,13 +67,14 @@ RUN --mount=type=secret,id=ca \
     if [ ! -e /src/*.tgz ]; then apt-get update -qq && apt-get install -y -qq --no-install-recommends npm; fi && \
     /src/fetch-web-client /web-client
 
-FROM scratch
+FROM scratch AS meerkat
 ARG VERSION=unversioned
 ARG REVISION=unknown
+ARG MEERKAT_PROJECT_URL=""
 LABEL org.opencontainers.image.title="Meerkat" \
       org.opencontainers.image.description="An XMPP server that saves a message before it is routed" \
       org.opencontainers.image.licenses="Apache-2.0" \
-      org.opencontainers.image.source="https://github.com/meerkat-im/meerkat" \
+      org.opencontainers.image.source="$MEERKAT_PROJECT_URL" \
       org.opencontainers.image.version="$VERSION" \
       org.opencontainers.image.revision="$REVISION"
 COPY --from=rootfs /rootfs /
@@ -82,9 +87,13 @@ ENV PATH=/usr/local/bin:/usr/bin \
 USER 1000:1000
 WORKDIR /var/lib/meerkat
 VOLUME ["/var/lib/meerkat", "/var/log/meerkat", "/member"]
-EXPOSE 5222 5223 5269 5270 5280 5443 4369 9100
+EXPOSE 80 5222 5223 5269 5270 5280 5443 4369 9100
 # Healthy means ready: one of its cluster, with its database, and taking clients.
 HEALTHCHECK --interval=5s --timeout=10s --start-period=60s --retries=3 CMD ["meerkatctl", "started", "--timeout", "8"]
 # It reaps what `docker exec` leaves behind, and hands signals on.
 ENTRYPOINT ["/usr/bin/tini", "--"]
 CMD ["meerkat"]
+
+# Compose builds every missing image that has a `build` section. It passes MEERKAT_IMAGE as IMAGE, so that any name but `meerkat`
+# is pulled instead of being given to a build of this checkout.
+FROM ${IMAGE}
