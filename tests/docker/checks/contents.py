@@ -30,6 +30,8 @@ def description(_lab):
     assert set(config["Volumes"]) == {"/var/lib/meerkat", "/var/log/meerkat", "/member"}, config["Volumes"]
     assert config["Healthcheck"]["Test"][:3] == ["CMD", "meerkatctl", "started"], config["Healthcheck"]
     assert config["Labels"]["org.opencontainers.image.version"] == "1.2.3", config["Labels"]
+    assert not any("://" in value for value in config["Labels"].values()), f"a URL that no build argument set: {config['Labels']}"
+    assert "80/tcp" in config["ExposedPorts"], config["ExposedPorts"]
     with tempfile.TemporaryDirectory() as folder:
         archive = Path(folder) / "image.tar"
         docker("save", "--output", archive, images.MEERKAT)
@@ -37,6 +39,14 @@ def description(_lab):
         size = archive.with_name("image.tar.gz").stat().st_size / 1e6
     assert size < LARGEST_MB, f"{size:.1f} MB"
     return f"{size:.1f} MB compressed"
+
+
+@check
+def paths(lab):
+    """meerkatctl is also at the path of MongooseIM's tool, and the CA certificates for ACME are where TLS libraries look."""
+    server = lab.server("meerkat").wait_until_ready()
+    assert "is running" in server.run("/usr/lib/meerkat/bin/meerkatctl", "status")
+    assert docker("cp", f"{server.id}:/etc/ssl/certs/ca-certificates.crt", "-").count("BEGIN CERTIFICATE") > 100
 
 
 @check
@@ -56,8 +66,7 @@ def bill_of_materials(lab):
 
 def _python():
     """One that has the validator, in the folder that keeps what need not be made again."""
-    cache = subprocess.check_output([images.REPOSITORY / "tests/install", "cache"], text=True).strip()
-    place = Path(cache) / f"cyclonedx-{CYCLONEDX}"
+    place = images.installed("cache") / f"cyclonedx-{CYCLONEDX}"
     python, whole = place / "bin/python", place / ".whole"
     if not whole.exists():
         subprocess.run([sys.executable, "-m", "venv", "--clear", place], check=True)

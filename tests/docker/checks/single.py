@@ -73,6 +73,16 @@ def another_user(lab):
 
 
 @check
+def new_volumes_are_writable(lab):
+    """The image's user, and any other user in group 0, can write to new volumes for data, uploads and backups."""
+    for user in ("1000:1000", "1000770000"):
+        server = lab.server("meerkat", f"--user={user}", "--volume=/backups", "--volume=/uploads",
+                            MEERKAT__STORAGE__DISK__PATH="/uploads").wait_until_ready()
+        server.ctl("upload", "test")
+        server.ctl("db", "backup", "/backups/first")
+
+
+@check
 def known_password(lab):
     """A database whose password everybody knows is refused, except in development."""
     known = {**DATABASE, "MEERKAT__STORAGE__POSTGRES__URL": "postgres://meerkat:meerkat@postgres/meerkat"}

@@ -9,8 +9,9 @@ PATIENCE = 15
 class Client:
     """One session, as far as being online. Certificates are other tests' matter."""
 
-    def __init__(self, address, user, password, domain="localhost"):
-        self._socket, self._read = socket.create_connection((address, 5222), PATIENCE), b""
+    def __init__(self, address, user, password, domain="localhost", port=5222, invitation=None):
+        """With the token of an invitation, it creates the account first."""
+        self._socket, self._read = socket.create_connection((address, port), PATIENCE), b""
         self._domain = domain
         self._open()
         self.send("<starttls xmlns='urn:ietf:params:xml:ns:xmpp-tls'/>")
@@ -19,6 +20,8 @@ class Client:
         context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
         self._socket, self._read = context.wrap_socket(self._socket, server_hostname=domain), b""
         self._open()
+        if invitation:
+            self._register(user, password, invitation)
         secret = base64.b64encode(f"\0{user}\0{password}".encode()).decode()
         self.send(f"<auth xmlns='urn:ietf:params:xml:ns:xmpp-sasl' mechanism='PLAIN'>{secret}</auth>")
         self.read_until("<success")
@@ -27,6 +30,23 @@ class Client:
         assert "type='error'" not in (bound := self.read_until("</iq>")), f"no session: {bound}"
         self.send("<presence/>")
         self.read_until("<presence")
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_error):
+        self.close()
+
+    def close(self):
+        self.send("</stream:stream>")
+        self._socket.close()
+
+    def _register(self, user, password, token):
+        for request in (f"<preauth xmlns='urn:xmpp:pars:0' token='{token}'/>",
+                        f"<query xmlns='jabber:iq:register'><username>{user}</username><password>{password}</password></query>"):
+            self.send(f"<iq type='set' id='register'>{request}</iq>")
+            self.read_until("<iq")
+            assert "type='result'" in (reply := self.read_until(">")), f"registration failed: {reply} {self._read}"
 
     def _open(self):
         self._read = b""

@@ -15,19 +15,31 @@ BASE = "debian:bookworm-slim"
 
 
 def build_meerkat():
-    machine = docker("version", "--format", "{{.Server.Arch}}")
     with tempfile.TemporaryDirectory(prefix="meerkat-image-") as folder:
         context = Path(folder)
-        shutil.copytree(REPOSITORY / "docker", context / "docker", ignore=shutil.ignore_patterns("binaries"))
-        shutil.copy(REPOSITORY / "Cargo.lock", context)
-        subprocess.run([REPOSITORY / "docker/fetch-web-client", "--package", context / "docker"], check=True)
-        binaries = context / "docker/binaries" / machine
-        binaries.mkdir(parents=True)
-        server = Path(os.environ["MEERKAT_BIN"])
-        for program in (server, server.with_name("meerkatctl")):
-            subprocess.run(["strip", "-o", binaries / program.name, program], check=True)
+        create_context(context)
         _build("--build-arg", "BINARIES=prebuilt", "--build-arg", f"DEBIAN={BASE}", "--build-arg", "VERSION=1.2.3",
                "--file", context / "docker/Dockerfile", "--tag", MEERKAT, context)
+
+
+def create_context(context):
+    """Fills a directory with all that a build with BINARIES=prebuilt needs. Returns the directory of the binaries."""
+    private = shutil.ignore_patterns("binaries", ".env", "compose.override.yml")
+    shutil.copytree(REPOSITORY / "docker", context / "docker", ignore=private)
+    for name in ("Cargo.lock", ".dockerignore"):
+        shutil.copy(REPOSITORY / name, context)
+    subprocess.run([REPOSITORY / "docker/fetch-web-client", "--package", context / "docker"], check=True)
+    binaries = context / "docker/binaries" / docker("version", "--format", "{{.Server.Arch}}")
+    binaries.mkdir(parents=True)
+    server = Path(os.environ["MEERKAT_BIN"])
+    for program in (server, server.with_name("meerkatctl")):
+        subprocess.run(["strip", "-o", binaries / program.name, program], check=True)
+    return binaries
+
+
+def installed(item):
+    """Returns the path of an item of `tests/install`, which installs it if necessary."""
+    return Path(subprocess.check_output([REPOSITORY / "tests/install", item], text=True).strip())
 
 
 def remove_meerkat():
