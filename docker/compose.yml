@@ -25,7 +25,7 @@ x-node: &node
   <<: *service
   extends: { file: kafka-login.yml, service: node }
   image: ${MEERKAT_IMAGE:-meerkat}
-  pull_policy: ${MEERKAT_PULL_POLICY:-missing}
+  pull_policy: ${MEERKAT_PULL_POLICY:-if_not_present}
   # Longer than a drain (general.drain_seconds) plus 25 seconds.
   stop_grace_period: 60s
   depends_on: &backends

@@ -74,7 +74,7 @@ class ComposeGuide:
                       self.settings.read_text())
         self.settings.with_name("older.env").write_text(f"{kept}DATA_DIR=../meerkat-data/compose\nMINIO_IMAGE=minio/minio:old\n")
         config = self.terminal.run("docker compose --env-file older.env config")
-        for expected in ("image: minio/minio:old", "/meerkat-data/compose/minio", "pull_policy: missing"):
+        for expected in ("image: minio/minio:old", "/meerkat-data/compose/minio", "pull_policy: if_not_present"):
             assert expected in config, config
         assert "PLAIN\n" not in config, config
 
