@@ -59,7 +59,7 @@ class Terminal:
         """Waits for output that matches, after the previous match. Returns all output of the script so far."""
         deadline = time.monotonic() + seconds
         while not (match := re.compile(pattern).search(self._text(), self._position)):
-            if DONE in self._text():
+            if f"{DONE}\n" in self._text():
                 raise AssertionError(self._describe(f"ended without printing {pattern!r}"))
             if not select.select([self._keyboard], [], [], max(0, deadline - time.monotonic()))[0]:
                 raise TimeoutError(self._describe(f"did not print {pattern!r} within {seconds} s"))

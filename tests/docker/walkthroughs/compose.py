@@ -178,6 +178,7 @@ class ComposeGuide:
         self.run("Upgrade")
         assert users.certificate(DOMAIN, 5223, self.internet.root_ca) == self.certificate
         self.upload.assert_served(ca=self.internet.root_ca)
+        self.ctl("meerkat-2", "doctor")
 
     def stop(self):
         self.run("Stop")

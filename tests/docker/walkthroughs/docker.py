@@ -82,6 +82,7 @@ class DockerGuide:
         assert users.certificate(DOMAIN, 5223, self.ca) == self.certificate, "the new container has another certificate"
         users.chat("romeo", "admin", "Good night", domain=DOMAIN, ca=self.ca)
         self.upload.assert_served(ca=self.ca)
+        self.server.ctl("doctor")
         self.server.remove()
 
     def configuration(self):
@@ -104,6 +105,7 @@ class DockerGuide:
         self.upload = users.upload("juliet", 6222)
         for port in (None, 5443, 7443):
             self.upload.assert_served(port)
+        Container("meerkat-2", "meerkat-2").ctl("doctor")
 
     def rolling_upgrade(self):
         self.run("Rolling upgrade")
