@@ -1,187 +1,243 @@
-# How many servers there are. They are one cluster; a client may be connected to any. Three and more go on when one is
-# lost. `autoscaling.enabled` goes before it.
+# The number of nodes. They form one cluster, and a client may connect to any of them. Three or more tolerate the loss of one.
+# 0 stops the cluster. Ignored with `autoscaling.enabled`.
 replicaCount: 1
+# Keep the pods and their volumes, but run no server in them, as a restore requires (docs/kubernetes.md).
+maintenance: false
 
-# The served domains, as [example.com]; the first is the default. Empty: those of `config`, else localhost.
+# The served domains, such as [example.com]; the first is the default. Empty: those of `config`, else localhost.
 hosts: []
 
-# A configuration file (the repository's config/meerkat.toml names all keys), best with `--set-file config=meerkat.toml`. It may contain templates,
-# as {{ .Release.Namespace }}. What other values say goes before it. A change restarts one pod after the other.
+# A configuration file, best given with `--set-file config=meerkat.toml`; config/meerkat.toml in the repository lists all keys. It
+# may contain templates, such as {{ .Release.Namespace }}. Other values override it. A change restarts the pods one at a time.
 config: ""
-# The same as `config`, by the name that it has in MongooseIM's chart.
+# An alias of `config`, as MongooseIM's chart names it.
 mimConfig: ""
-# Accepted and ignored: there is no Erlang machine to configure.
+# Accepted and ignored: there is no Erlang VM to configure.
 vmConfig: ""
 
-# What stands before the @ in the nodes' names.
+# The part of the node names before the @.
 nodeName: meerkat
-# The secret by which nodes know each other. Empty: a random one is made, and kept by upgrades.
+# The shared secret that authenticates the nodes. Empty: a random one is generated, and kept by upgrades. Changing it requires a
+# stop of all nodes.
 nodeCookie: ""
-# A Secret that has it, under the key `cookie`.
+# A Secret that has the cookie under the key `cookie`.
 nodeCookieSecret: ""
 
 image:
-  # Where the server's image is.
+  # The server's image. No registry has the default: push the image to your own, or load it into the Kubernetes nodes.
   repository: meerkat
-  # Its tag. Empty: the version of the chart's server.
+  # The image's tag. Empty: the chart's `appVersion`.
   tag: ""
-  # Whether nodes ask for it again: Always, IfNotPresent or Never.
+  # Always, IfNotPresent or Never.
   pullPolicy: IfNotPresent
-# Secrets with the registry's credentials, as [{name: registry}], for the image of PostgreSQL too.
+# Secrets with registry credentials, such as [{name: registry}]. They also apply to the PostgreSQL image.
 imagePullSecrets: []
 
-# A Secret of the type kubernetes.io/tls with the domains' certificate. A renewed one is used without a restart.
-# Empty: each server signs one itself, which clients do not trust.
+# A Secret of type kubernetes.io/tls with the certificate of the domains. A renewed certificate is used without a restart.
+# Empty: each node uses a self-signed certificate, which clients do not trust.
 tlsCertSecret: ""
 certManager:
-  # An issuer of cert-manager, which makes the certificate of `hosts`, in `tlsCertSecret` if that is given.
+  # A cert-manager issuer that issues the certificate for `hosts`, into `tlsCertSecret` if that is set.
   issuer: ""
   # ClusterIssuer, or Issuer for one in the release's namespace.
   kind: ClusterIssuer
+  # Also include conference.DOMAIN and pubsub.DOMAIN for each of `hosts`, which users of other servers need. Create their DNS
+  # records first: an ACME issuer issues nothing if it cannot validate one name.
+  serviceDomains: false
+  # Further names for the certificate, such as [xmpp.example.com].
+  extraNames: []
 
 service:
   lb:
-    # Whether the service NAME-lb of the type LoadBalancer is there, by which clients come in.
+    # Create the LoadBalancer Service NAME-lb, to which clients connect.
     enabled: true
-    # Its ports, of 5222 (STARTTLS), 5223 (TLS from the first byte), 5269 and 5270 (other servers), 5280 (HTTP) and 5443 (HTTPS).
+    # Its ports: any of 5222 (STARTTLS), 5223 (direct TLS), 5269 and 5270 (federation), 5280 (HTTP) and 5443 (HTTPS).
     ports: [5222]
-    # Local: servers see the clients' addresses, to which several limits apply. Cluster: they see those of nodes.
+    # Local preserves the clients' addresses, to which several limits apply. Cluster replaces them with Kubernetes node addresses.
     externalTrafficPolicy: Local
-# The balancer's address, where the cloud lets one choose.
+# The load balancer's address, where the cloud lets you choose it.
 loadBalancerIP: ""
-# Annotations of NAME-lb, by which clouds are told about their balancers.
+# The controller that provides the load balancer, such as service.k8s.aws/nlb. It cannot be changed on an existing Service.
+loadBalancerClass: ""
+# The networks that may connect to the load balancer, such as [203.0.113.0/24]. Empty: all.
+loadBalancerSourceRanges: []
+# Annotations of NAME-lb, which configure the cloud's load balancer.
 loadBalancerAnnotations: {}
+# Ping a client after this many idle seconds, because some load balancers close a connection after 60. It does not apply if it is
+# 0, or if `config` sets `c2s.ping_after_seconds`.
+pingSeconds: 50
 nodeport:
-  # Whether the service NAME-nodeport is there: port 5222 as a port of every node.
+  # Create the Service NAME-nodeport, which exposes port 5222 on a port of every Kubernetes node.
   enabled: false
 
 ingress:
-  # Whether an ingress leads to the HTTP port, with the web client, WebSocket, BOSH and uploads.
+  # Create an Ingress for the HTTP port: the web client, WebSocket, BOSH and uploads.
   enabled: false
-  # The class of its controller. Empty: the default one.
+  # The ingress class. Empty: the default class.
   className: ""
-  # Its annotations, as the largest body that the controller lets through.
+  # Annotations of the Ingress, such as the controller's maximum body size.
   annotations: {}
-  # Its host names. Uploads and invitations have URLs of the first one, with https.
+  # Host names. Upload and invitation URLs use the first one, with https.
   hosts: []
-  # The networks of its controller, as [10.244.0.0/16], which is then believed about the clients' addresses and TLS.
+  # The controller's networks, such as [10.244.0.0/16]. Its headers about client addresses and TLS are then trusted.
   trustedProxies: []
-  # Certificates of the controller, as [{secretName: files-tls, hosts: [files.example.com]}].
+  # The controller's certificates, such as [{secretName: files-tls, hosts: [files.example.com]}].
   tls: []
 
-# The release's own PostgreSQL: one server, for a first cluster and for small ones.
+# The bundled PostgreSQL: a single server, for a first cluster and for small ones.
 postgresql:
-  # Whether it is there, unless `rdbms` names another one. Without any, the only server keeps everything in SQLite.
+  # Deploy it, unless `rdbms` names an external database. With neither, a single node stores everything in SQLite.
   enabled: true
-  # Its image. The servers are tested with version 15; a newer major version does not read an older one's data.
+  # Its image. Meerkat is tested with version 15. A newer major version cannot read the data of an older one.
   image: postgres:15
-  # The size of its volume. An upgrade of the release cannot change it.
+  # A Secret that has its password under the key `password`, without a line break. It replaces `rdbms.password`.
+  existingSecret: ""
+  # The size of its volume. `helm upgrade` cannot change it.
   size: 8Gi
-  # The class of its volume. Empty: the default one.
+  # The storage class of its volume. Empty: the default class.
   storageClass: ""
-  # What it asks for, and may have.
+  # Its resource requests and limits.
   resources:
     requests: { cpu: 250m, memory: 256Mi }
     limits: { memory: 1Gi }
+  # Its pod's security context. 999 is the user `postgres` of the official image. On OpenShift, set the three IDs to null.
+  podSecurityContext:
+    runAsNonRoot: true
+    runAsUser: 999
+    runAsGroup: 999
+    fsGroup: 999
+    fsGroupChangePolicy: OnRootMismatch
+    seccompProfile: { type: RuntimeDefault }
 
-# The database that all servers use.
+# The database that all nodes use.
 rdbms:
-  # An external PostgreSQL, as db.example.com:5432; several hosts with commas between them.
+  # An external PostgreSQL, such as db.example.com:5432. Separate several hosts with commas.
   host: ""
-  # The database's name.
+  # The database's name. The bundled PostgreSQL creates it at its first start only.
   database: meerkat
-  # Its owner.
+  # The database's owner. The bundled PostgreSQL creates it at its first start only.
   username: meerkat
-  # The owner's password. The release's own PostgreSQL has a random one if this is empty, and keeps its first one.
+  # The owner's password. Empty: the bundled PostgreSQL gets a random one. Setting it later does not change it in the database.
   password: ""
-  # A Secret that has all this as a URL under the key `url`, as postgres://USER:PASSWORD@HOST/DATABASE.
+  # A Secret that has the URL of an external PostgreSQL under the key `url`: postgres://USER:PASSWORD@HOST/DATABASE.
   existingSecret: ""
   tls:
-    # Whether it has to have TLS, and a certificate for its host name.
+    # Require TLS and a certificate for the host name.
     required: false
 
 redis:
-  # A Redis that servers share, as rediss://cache.example.com:6379, without its password. Empty: none.
+  # A Redis that the nodes share, such as rediss://cache.example.com:6379, without its password. Empty: none.
   url: ""
   # Its password.
   password: ""
-  # A Secret that has it, under the key `password`.
+  # A Secret that has the password under the key `password`.
   existingSecret: ""
-  # Whether it is a Redis Cluster.
+  # Connect to a Redis Cluster.
   cluster: false
+  sentinel:
+    # Redis Sentinels, such as redis://one:26379,two:26379, without their password. The host in `redis.url` is then the name of
+    # the primary at the Sentinels. Empty: none.
+    url: ""
+    # The Sentinels' password.
+    password: ""
+    # A Secret that has the Sentinels' password under the key `password`.
+    existingSecret: ""
 
 kafka:
-  # Brokers that are told what happens, as [kafka:9092]. Empty: none.
+  # The brokers that receive the event stream, such as [kafka:9092]. Empty: no event stream.
   brokers: []
-  # Whether they have TLS.
+  # Connect with TLS.
   tls: false
-  # PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512. Empty: no login.
+  # A Secret of type kubernetes.io/tls with a client certificate. It needs `kafka.tls`.
+  clientCertSecret: ""
+  # PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER, or AWS_MSK_IAM with the pod's IAM role. Empty: no SASL authentication.
   sasl: ""
-  # The name for it.
+  # The SASL user name, or the client ID for `kafka.oauth.tokenUrl`.
   username: ""
-  # Its password.
+  # The SASL password, or the client secret for `kafka.oauth.tokenUrl`.
   password: ""
-  # A Secret that has it, under the key `password`.
+  # A Secret that has the password under the key `password`.
   existingSecret: ""
+  oauth:
+    # The OAuth 2.0 token endpoint for OAUTHBEARER, with the client credentials grant.
+    tokenUrl: ""
+    # The scopes to request from it, separated by spaces.
+    scope: ""
+    # The audience to request from it.
+    audience: ""
+    # Instead of `tokenUrl`: a file with a token, such as a service account token that `extraVolumes` projects.
+    tokenPath: ""
 
-# A bucket for uploads. Servers on PostgreSQL take uploads only with one, since each has a disk of its own.
+# A bucket for uploads. With PostgreSQL, uploads are disabled without one, because the nodes do not share a disk.
 s3:
   # The bucket's name. Empty: none.
   bucket: ""
-  # Where it is, as https://s3.example.com. Empty: Amazon's of the region.
+  # The endpoint, such as https://s3.example.com. Empty: Amazon S3 in the region.
   endpoint: ""
-  # Its region.
+  # The region.
   region: us-east-1
-  # The key that requests are signed with.
+  # The access key. Without keys, the nodes use the AWS credential chain, such as IRSA or EKS Pod Identity.
   accessKey: ""
-  # Its secret.
+  # The secret key.
   secretKey: ""
-  # A Secret that has both, under the keys `accessKey` and `secretKey`.
+  # A Secret that has both keys under `accessKey` and `secretKey`.
   existingSecret: ""
 
-# A Secret whose key `ca.crt` has the authorities of the certificates of PostgreSQL, Redis, Kafka and S3. Empty: those of
-# the image.
+# A Secret whose key `ca.crt` has the CAs of PostgreSQL, Redis, Kafka and S3. Empty: the CAs of the image.
 caSecret: ""
 
 persistence:
-  # Whether each server has a volume. Without one it is a new node whenever its pod is made anew, and SQLite forgets all.
+  # Give each node a volume. Without one, a re-created pod is a new node, and SQLite loses all data.
   enabled: true
-  # Its size; SQLite and its uploads need more. An upgrade of the release cannot change it.
+  # The volume's size. SQLite and its uploads need more. `helm upgrade` cannot change it.
   size: 2Gi
-  # Its class. Empty: the default one.
+  # The storage class. Empty: the default class.
   storageClass: ""
-  # Its access modes.
+  # The access modes.
   accessModes: [ReadWriteOnce]
 
-# What a server asks for, and may have: enough for 10 000 sessions, and for 100 000 (docs/kubernetes.md has the figures).
+# A node's resources. The request is enough for 10,000 sessions, and the limit for 100,000 (docs/kubernetes.md).
 resources:
   requests: { cpu: 500m, memory: 256Mi }
   limits: { memory: 2Gi }
 
-# How long a server may take to hand its clients to the others, and again to stop.
+# How long a node may take to hand its clients to the other nodes, and again to stop.
 drainSeconds: 20
 
 autoscaling:
-  # Whether the number of servers follows their load.
+  # Scale the number of nodes with their load.
   enabled: false
-  # The fewest. With three, one may be lost.
+  # The minimum number of nodes. Three tolerate the loss of one.
   minReplicas: 3
-  # The most.
+  # The maximum number of nodes.
   maxReplicas: 9
-  # The share of the requested CPU that is aimed at, in percent. 0: it does not count.
+  # The target CPU use, in percent of the request. 0: CPU use is ignored.
   targetCPUUtilizationPercentage: 80
-  # The same of the requested memory.
+  # The target memory use, in percent of the request. 0: memory use is ignored.
   targetMemoryUtilizationPercentage: 0
 
-# Labels that a node has to have, for all pods.
+# Further environment variables of the server, with `value` or `valueFrom`. They override the variables that the chart sets.
+extraEnv: []
+# Secrets and ConfigMaps whose keys become environment variables of the server, such as [{secretRef: {name: ldap}}].
+extraEnvFrom: []
+# Further volumes of the server's pods.
+extraVolumes: []
+# Further mounts of the server's container. They cannot be below /etc/meerkat, which is a read-only volume.
+extraVolumeMounts: []
+
+# The node selector of all pods.
 nodeSelector: {}
-# Taints that do not matter, for all pods.
+# The tolerations of all pods.
 tolerations: []
-# Which nodes and neighbours a server wants, besides being spread over zones and nodes as far as there are any.
+# The priority class of all pods.
+priorityClassName: ""
+# Further labels of all pods.
+podLabels: {}
+# The affinity of the server's pods. They are also spread over zones and Kubernetes nodes where possible.
 affinity: {}
-# Annotations of the servers' pods.
+# Annotations of the server's pods.
 podAnnotations: {}
-# The servers' pods: who they run as. The defaults obey the restricted Pod Security Standard.
+# The security context of the server's pods. The defaults meet the restricted Pod Security Standard.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 1000
@@ -189,43 +245,46 @@ podSecurityContext:
   fsGroup: 1000
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile: { type: RuntimeDefault }
-# The same for their containers, and for that of PostgreSQL.
+# The security context of all containers, including PostgreSQL's.
 securityContext:
   allowPrivilegeEscalation: false
   readOnlyRootFilesystem: true
   capabilities: { drop: [ALL] }
 
 serviceAccount:
-  # Whether the release makes one. It may read the servers' StatefulSet, so that one that stops knows whether it is wanted
-  # again.
+  # Create a service account. It may read the StatefulSet, so that a stopping node knows whether it will be restarted.
   create: true
-  # Its name. Empty: that of the release, or `default` where none is made.
+  # Its name. Empty: the release's name, or `default` if none is created.
   name: ""
-  # Its annotations.
+  # Its annotations, such as eks.amazonaws.com/role-arn for IRSA.
   annotations: {}
 
 networkPolicy:
-  # Whether only servers reach the cluster's port and the release's PostgreSQL, and only pods the metrics.
+  # Let only nodes connect to the cluster port and the bundled PostgreSQL, and only pods to the metrics port. The nodes' outgoing
+  # connections are not restricted.
   enabled: false
 
 monitoring:
   serviceMonitor:
-    # Whether the Prometheus operator is told to read the servers' metrics.
+    # Create a ServiceMonitor for the Prometheus operator.
     enabled: false
-    # Labels by which it finds this, as {release: prometheus}.
+    # The labels by which the operator selects it, such as {release: prometheus}.
     labels: {}
   prometheusRule:
-    # Whether it is given the alert rules.
+    # Create a PrometheusRule with the alert rules.
     enabled: false
-    # Labels by which it finds them.
+    # The labels by which the operator selects it.
     labels: {}
   dashboard:
-    # Whether there is a ConfigMap with the dashboards for Grafana's sidecar.
+    # Create a ConfigMap with the dashboards for Grafana's sidecar.
     enabled: false
-    # Labels by which it finds them.
+    # The labels by which the sidecar selects it.
     labels: { grafana_dashboard: "1" }
 
-# Stands for the chart's name in the names of everything.
+# The web address of the project's repository. Alerts link to URL/blob/main/docs/runbooks.md. Empty: they name the file and section.
+projectUrl: ""
+
+# Replaces the chart's name in the names of all objects.
 nameOverride: ""
-# Stands for release and chart in the names of everything: NAME-0 is the first server.
+# Replaces both the release's and the chart's name in the names of all objects: NAME-0 is the first node.
 fullnameOverride: ""

@@ -6,6 +6,7 @@ import os
 import re
 import shutil
 import subprocess
+import tarfile
 import tempfile
 from pathlib import Path
 
@@ -13,6 +14,7 @@ import yaml
 
 ROOT = Path(__file__).resolve().parents[2]
 CHART = ROOT / "helm/meerkat"
+OLDER_CHART = ROOT / "tests/helm/released/meerkat-6676382.tgz"
 HELM = os.environ["MEERKAT_TESTS_HELM"]
 # Else they would be drawn anew for each rendering.
 FIXED = ["--set", "nodeCookie=for-nodes", "--set", "rdbms.password=for-postgres"]
@@ -47,9 +49,20 @@ def with_notes():
     return copy.name
 
 
-def render(*arguments, release="meerkat", notes=False):
+@functools.cache
+def with_older_defaults():
+    """A copy of the chart as `helm upgrade --reuse-values` renders it for a release of the older chart: with that one's values.yaml."""
+    copy = tempfile.TemporaryDirectory()
+    atexit.register(copy.cleanup)
+    shutil.copytree(with_notes(), copy.name, dirs_exist_ok=True)
+    with tarfile.open(OLDER_CHART) as older:
+        Path(copy.name, "values.yaml").write_bytes(older.extractfile("meerkat/values.yaml").read())
+    return copy.name
+
+
+def render(*arguments, release="meerkat", notes=False, chart=CHART):
     """The objects by kind and name; with `notes` one of them is what Helm prints."""
-    text = helm("template", release, with_notes() if notes else str(CHART), *arguments)
+    text = helm("template", release, with_notes() if notes else str(chart), *arguments)
     objects = {}
     for thing in yaml.load_all(text, yaml.CSafeLoader):
         if thing is None:

@@ -8,11 +8,14 @@ import cluster
 import documents
 import effects
 import server
-from chart import CHART, FIXED, ROOT, Refused, decoded, helm, pods, render
+from chart import CHART, FIXED, ROOT, Refused, decoded, helm, pods, render, with_older_defaults
 from pod_security import violations
 
 # Everything that adds objects, or parts of them.
 ALL = ["--values", str(ROOT / "tests/helm/everything.yaml")]
+# Credentials that the chart does not hold.
+CLOUD = ["--set", "postgresql.existingSecret=mine,s3.bucket=uploads,kafka.brokers={one:9092},kafka.tls=true,kafka.clientCertSecret=mine",
+         "--set", "kafka.sasl=OAUTHBEARER,kafka.username=romeo,kafka.existingSecret=mine,kafka.oauth.tokenUrl=https://login.example.com"]
 # The oldest that the chart admits, and the newest whose schema is there.
 VERSIONS = ["1.25", "1.29", "1.33", "1.37"]
 # Else megabytes of definitions are read for each object.
@@ -113,7 +116,7 @@ def pods_are_restricted():
 @test
 def server_takes_the_configuration():
     """meerkat --check finds no fault in what the chart tells it"""
-    for arguments in ([], ["--set", "postgresql.enabled=false"], ["--set", "rdbms.existingSecret=mine"], ALL):
+    for arguments in ([], ["--set", "postgresql.enabled=false"], ["--set", "rdbms.existingSecret=mine"], ALL, CLOUD):
         good, output = server.check(render(*arguments))
         if not good:
             yield f"{' '.join(arguments) or 'the defaults'}:\n{output}"
@@ -158,6 +161,32 @@ def upgrades_keep_servers():
         upgraded = render("--set", "autoscaling.enabled=true", *there)
     if (found := upgraded["StatefulSet/meerkat"]["spec"].get("replicas")) != 5:
         yield f"of 5 servers, {found or 1} would be left"
+
+
+@test
+def reused_values():
+    """`--reuse-values` on a release of the older chart, which lacks the newer values, renders what today's defaults do"""
+    features = ["--set", "hosts={example.com},certManager.issuer=ca,monitoring.prometheusRule.enabled=true,redis.url=redis://cache",
+                "--set", "kafka.brokers={one:9092},kafka.sasl=PLAIN,kafka.username=romeo,kafka.password=for-kafka"]
+    for values in (features, ["--set", "postgresql.podSecurityContext.runAsUser=null,postgresql.podSecurityContext.fsGroup=5"]):
+        yield from effects.difference(render(*FIXED, *values, notes=True), render(*FIXED, *values, chart=with_older_defaults()))
+
+
+@test
+def renders_identically():
+    """with Secrets of the operator's, two renderings without a cluster are the same, as Argo CD needs"""
+    values = ["--set", "nodeCookieSecret=mine,postgresql.existingSecret=mine"]
+    yield from effects.difference(render(*values), render(*values))
+
+
+@test
+def runbook_links():
+    """alerts link to projectUrl, and name only the file without one"""
+    for url, prefix in (("", ""), ("https://git.example.com/meerkat/", "https://git.example.com/meerkat/blob/main/")):
+        rules = render("--set", f"monitoring.prometheusRule.enabled=true,projectUrl={url}")["PrometheusRule/meerkat"]
+        for rule in (rule for group in rules["spec"]["groups"] for rule in group["rules"] if "alert" in rule):
+            if (link := rule["annotations"]["runbook_url"]) != f"{prefix}docs/runbooks.md#{rule['alert'].lower()}":
+                yield f"{rule['alert']} links to {link}"
 
 
 @test

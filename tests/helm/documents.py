@@ -20,9 +20,12 @@ CHOICES = {
     "certManager.kind": ["ClusterIssuer", "Issuer"],
     "service.lb.ports": [5222, 5223, 5269, 5270, 5280, 5443],
     "service.lb.externalTrafficPolicy": ["Local", "Cluster"],
-    "kafka.sasl": ["", "PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"],
+    "kafka.sasl": ["", "PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER", "AWS_MSK_IAM"],
 }
-LISTS_OF_OBJECTS = {"imagePullSecrets", "ingress.tls", "tolerations"}
+LISTS_OF_OBJECTS = {"imagePullSecrets", "ingress.tls", "tolerations", "extraEnv", "extraEnvFrom", "extraVolumes",
+                    "extraVolumeMounts"}
+# Entries of these lists need a name, which the templates read.
+NAMED = {"extraEnv", "extraVolumes", "extraVolumeMounts"}
 POSITIVE = {"drainSeconds", "autoscaling.minReplicas", "autoscaling.maxReplicas"}
 
 
@@ -81,7 +84,7 @@ def readme():
     text = README.read_text()
     head, _, rest = text.partition(BEGIN)
     _, _, tail = rest.partition(END)
-    lines = ["| value | default | |", "|---|---|---|"]
+    lines = ["| Value | Default | Description |", "|---|---|---|"]
     for value in values():
         shown = "" if value.is_section else f"`{json.dumps(value.default)}`"
         if value.about:
@@ -118,7 +121,7 @@ def type_of(value):
             return {"type": "string", **choices}
         case list():
             items = "object" if value.path in LISTS_OF_OBJECTS else "integer" if choices else "string"
-            return {"type": "array", "items": {"type": items, **choices}}
+            return {"type": "array", "items": {"type": items, **choices, **({"required": ["name"]} if value.path in NAMED else {})}}
         case dict():
             is_text = value.path.lower().endswith(("annotations", "labels", "nodeselector"))
             return {"type": "object", **({"additionalProperties": {"type": "string"}} if is_text else {})}

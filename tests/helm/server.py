@@ -20,7 +20,7 @@ def check(objects, name="StatefulSet/meerkat"):
             file = Path(folder, path)
             file.parent.mkdir(exist_ok=True)
             file.write_text(here(text))
-        variables = {entry["name"]: here(entry["value"]) for entry in container["env"]}
+        variables = {entry["name"]: here(entry.get("value", "from-a-secret")) for entry in container["env"]}
         config = Path(folder, "meerkat.toml")
         if config.exists():
             variables["MEERKAT_CONFIG"] = str(config)

@@ -32,11 +32,30 @@ meerkat postgres password passwd secret changeme change-me admin root test minio
 {{- if regexMatch "://[^/]*:[^/]*@" .redis.url -}}
 {{- $faults = append $faults "redis.url: its password is not kept secret there: give it by redis.password or redis.existingSecret" -}}
 {{- end -}}
-{{- if and .kafka.sasl (not (and .kafka.username (or .kafka.password .kafka.existingSecret))) -}}
+{{- with (.redis.sentinel).url -}}
+{{- if regexMatch "://[^/]*:[^/]*@" . -}}
+{{- $faults = append $faults "redis.sentinel.url: a password is not secret there: use redis.sentinel.password or redis.sentinel.existingSecret" -}}
+{{- end -}}
+{{- if or (not $.Values.redis.url) $.Values.redis.cluster -}}
+{{- $faults = append $faults "redis.sentinel.url: it needs the primary's name in redis.url, as in redis://mymaster, and redis.cluster=false" -}}
+{{- end -}}
+{{- end -}}
+{{- if and .kafka.clientCertSecret (not .kafka.tls) -}}
+{{- $faults = append $faults "kafka.clientCertSecret: it needs kafka.tls=true" -}}
+{{- end -}}
+{{- $sasl := .kafka.sasl | default "" -}}
+{{- if and (eq $sasl "AWS_MSK_IAM") (not .kafka.tls) -}}
+{{- $faults = append $faults "kafka.sasl: AWS_MSK_IAM needs kafka.tls=true" -}}
+{{- end -}}
+{{- if and (eq $sasl "OAUTHBEARER") (eq (empty (.kafka.oauth).tokenUrl) (empty (.kafka.oauth).tokenPath)) -}}
+{{- $faults = append $faults "kafka.sasl: OAUTHBEARER needs either kafka.oauth.tokenUrl or kafka.oauth.tokenPath" -}}
+{{- end -}}
+{{- $needsPassword := or (regexMatch "^(PLAIN|SCRAM)" $sasl) (and (eq $sasl "OAUTHBEARER") (.kafka.oauth).tokenUrl) -}}
+{{- if and $needsPassword (not (and .kafka.username (or .kafka.password .kafka.existingSecret))) -}}
 {{- $faults = append $faults "kafka.sasl: it needs kafka.username, and kafka.password or kafka.existingSecret" -}}
 {{- end -}}
-{{- if and .s3.bucket (not (or .s3.existingSecret (and .s3.accessKey .s3.secretKey))) -}}
-{{- $faults = append $faults "s3.bucket: it needs s3.accessKey and s3.secretKey, or s3.existingSecret" -}}
+{{- if and .s3.bucket (not .s3.existingSecret) (ne (empty .s3.accessKey) (empty .s3.secretKey)) -}}
+{{- $faults = append $faults "s3.bucket: set both s3.accessKey and s3.secretKey, or neither to use the pod's IAM role" -}}
 {{- end -}}
 {{- if and .certManager.issuer (not .hosts) -}}
 {{- $faults = append $faults "certManager.issuer: it needs hosts, the domains that the certificate is for" -}}
@@ -47,6 +66,17 @@ meerkat postgres password passwd secret changeme change-me admin root test minio
 {{- if gt (int .autoscaling.minReplicas) (int .autoscaling.maxReplicas) -}}
 {{- $faults = append $faults "autoscaling.maxReplicas: it is less than autoscaling.minReplicas" -}}
 {{- end -}}
+{{- if and .postgresql.existingSecret (ne (include "meerkat.database" $) "bundled") -}}
+{{- $faults = append $faults "postgresql.existingSecret: it is only for the bundled PostgreSQL: use rdbms.existingSecret for an external one" -}}
+{{- else if and .postgresql.existingSecret .rdbms.password -}}
+{{- $faults = append $faults "rdbms.password: postgresql.existingSecret already has the password: set only one of them" -}}
 {{- end -}}
+{{- range .extraVolumes -}}
+{{- if has .name (list "config" "data" "tmp") -}}
+{{- $faults = append $faults (printf "extraVolumes: the chart already has a volume named %s: choose another name" .name) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- $faults = concat $faults (list (include "meerkat.cookieFault" .) (include "meerkat.passwordFault" .)) | compact -}}
 {{- with $faults }}{{ fail (printf "the values cannot work:\n- %s" (join "\n- " .)) }}{{ end -}}
 {{- end }}

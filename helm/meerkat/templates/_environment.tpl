@@ -1,5 +1,18 @@
-{{/* What the values say to the server: variables, which go before its configuration file. */}}
+{{/* The server's environment. An entry of `extraEnv` replaces the chart's variable of the same name, with or without `_FILE`:
+     server-side apply rejects duplicate names, and the server rejects a setting that is given in both forms. */}}
 {{- define "meerkat.environment" -}}
+{{- $extra := .Values.extraEnv | default list -}}
+{{- $replaced := list -}}
+{{- range $extra }}{{ $replaced = append $replaced (trimSuffix "_FILE" .name) }}{{ end -}}
+{{- $variables := list -}}
+{{- range include "meerkat.settings" . | fromYamlArray -}}
+{{- if not (has (trimSuffix "_FILE" .name) $replaced) }}{{ $variables = append $variables . }}{{ end -}}
+{{- end -}}
+{{- concat $variables $extra | toYaml -}}
+{{- end }}
+
+{{/* The values as environment variables, which override the configuration file. */}}
+{{- define "meerkat.settings" -}}
 {{- $ca := ternary "/etc/meerkat/tls/ca.crt" "" (ne .Values.caSecret "") -}}
 - { name: MEERKAT_CLUSTER_BY_HOSTNAME, value: "true" }
 - { name: MASTER_ORDINAL, value: "0" }
@@ -8,6 +21,10 @@
 - { name: NODE_NAME, value: {{ .Values.nodeName | quote }} }
 - { name: CLUSTER_COOKIE_FILE, value: /etc/meerkat/secrets/cookie }
 - { name: MEERKAT__GENERAL__DRAIN_SECONDS, value: {{ .Values.drainSeconds | quote }} }
+{{- $ping := include "meerkat.pingSeconds" . }}
+{{- if and (ne $ping "0") (not (regexMatch "(?m)^[^#\n]*ping_after_seconds" (or .Values.config .Values.mimConfig ""))) }}
+- { name: MEERKAT__C2S__PING_AFTER_SECONDS, value: {{ quote $ping }} }
+{{- end }}
 {{- with .Values.hosts }}
 - { name: MEERKAT__GENERAL__HOSTS, value: {{ join "," . | quote }} }
 {{- end }}
@@ -19,12 +36,22 @@
 - { name: MEERKAT__STORAGE__MAIN, value: postgres }
 - { name: MEERKAT__STORAGE__POSTGRES__URL_FILE, value: /etc/meerkat/secrets/postgres-url }
 {{- end }}
+{{- with include "meerkat.existingPasswordSecret" . }}
+# The URL has no password, because a template cannot read this Secret without a cluster.
+- { name: PGPASSWORD, valueFrom: { secretKeyRef: { name: {{ quote . }}, key: password } } }
+{{- end }}
 {{- with .Values.redis }}{{ if .url }}
 - { name: MEERKAT__STORAGE__REDIS__URL, value: {{ .url | quote }} }
 - { name: MEERKAT__STORAGE__REDIS__CLUSTER, value: {{ .cluster | quote }} }
 {{- if or .password .existingSecret }}
 - { name: MEERKAT__STORAGE__REDIS__PASSWORD_FILE, value: /etc/meerkat/secrets/redis-password }
 {{- end }}
+{{- with .sentinel }}{{ if .url }}
+- { name: MEERKAT__STORAGE__REDIS__SENTINEL_URL, value: {{ .url | quote }} }
+{{- if or .password .existingSecret }}
+- { name: MEERKAT__STORAGE__REDIS__SENTINEL_PASSWORD_FILE, value: /etc/meerkat/secrets/sentinel-password }
+{{- end }}
+{{- end }}{{ end }}
 {{- with $ca }}
 - { name: MEERKAT__STORAGE__REDIS__AUTHORITY, value: {{ . }} }
 {{- end }}
@@ -32,8 +59,23 @@
 {{- with .Values.kafka }}{{ if .brokers }}
 - { name: MEERKAT__STORAGE__KAFKA__BROKERS, value: {{ join "," .brokers | quote }} }
 - { name: MEERKAT__STORAGE__KAFKA__TLS, value: {{ .tls | quote }} }
-{{- if .sasl }}
-- { name: MEERKAT__STORAGE__KAFKA__SASL, value: {{ .sasl }} }
+{{- if .clientCertSecret }}
+- { name: MEERKAT__STORAGE__KAFKA__CERTIFICATE, value: /etc/meerkat/kafka/tls.crt }
+- { name: MEERKAT__STORAGE__KAFKA__KEY, value: /etc/meerkat/kafka/tls.key }
+{{- end }}
+{{- with .sasl }}
+- { name: MEERKAT__STORAGE__KAFKA__SASL, value: {{ . }} }
+{{- end }}
+{{- if eq (.sasl | default "") "OAUTHBEARER" }}
+{{- $oauth := .oauth | default dict }}
+{{- range $key, $value := pick $oauth "tokenUrl" "scope" "audience" "tokenPath" }}{{ if $value }}
+- { name: MEERKAT__STORAGE__KAFKA__OAUTH__{{ snakecase $key | upper }}, value: {{ quote $value }} }
+{{- end }}{{ end }}
+{{- if $oauth.tokenUrl }}
+- { name: MEERKAT__STORAGE__KAFKA__OAUTH__CLIENT_ID, value: {{ .username | quote }} }
+- { name: MEERKAT__STORAGE__KAFKA__OAUTH__CLIENT_SECRET_FILE, value: /etc/meerkat/secrets/kafka-password }
+{{- end }}
+{{- else if and .sasl (ne .sasl "AWS_MSK_IAM") }}
 - { name: MEERKAT__STORAGE__KAFKA__USERNAME, value: {{ .username | quote }} }
 - { name: MEERKAT__STORAGE__KAFKA__PASSWORD_FILE, value: /etc/meerkat/secrets/kafka-password }
 {{- end }}
@@ -48,8 +90,10 @@
 {{- with .endpoint }}
 - { name: MEERKAT__STORAGE__S3__ENDPOINT, value: {{ . | quote }} }
 {{- end }}
+{{- if or .secretKey .existingSecret }}
 - { name: MEERKAT__STORAGE__S3__ACCESS_KEY_FILE, value: /etc/meerkat/secrets/s3-access-key }
 - { name: MEERKAT__STORAGE__S3__SECRET_KEY_FILE, value: /etc/meerkat/secrets/s3-secret-key }
+{{- end }}
 {{- with $ca }}
 - { name: MEERKAT__STORAGE__S3__CA, value: {{ . }} }
 {{- end }}

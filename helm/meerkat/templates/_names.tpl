@@ -23,6 +23,15 @@ app.kubernetes.io/managed-by: {{ $root.Release.Service }}
 helm.sh/chart: {{ printf "%s-%s" $root.Chart.Name $root.Chart.Version | replace "+" "_" }}
 {{- end }}
 
+{{/* Labels of a pod: (list ROOT COMPONENT). `podLabels` cannot override those of the selector. */}}
+{{- define "meerkat.podLabels" -}}
+{{- merge (include "meerkat.selector" . | fromYaml) ((index . 0).Values.podLabels | default dict) | toYaml -}}
+{{- end }}
+
+{{- define "meerkat.image" -}}
+{{- printf "%s:%s" .Values.image.repository (default .Chart.AppVersion .Values.image.tag) -}}
+{{- end }}
+
 {{- define "meerkat.serviceAccount" -}}
 {{- default (ternary (include "meerkat.fullname" .) "default" .Values.serviceAccount.create) .Values.serviceAccount.name -}}
 {{- end }}

@@ -1,14 +1,12 @@
-{{/* A secret as it is given, else as it is in the cluster, else a random one: (list ROOT SECRET KEY GIVEN). It is drawn once
-     in a rendering, since several objects have it. */}}
+{{/* The given secret, else the one in the cluster, else a random one: (list ROOT SECRET KEY GIVEN). The result is cached for
+     the rendering, because several objects contain it. */}}
 {{- define "meerkat.keptSecret" -}}
 {{- $root := index . 0 -}}
-{{- $drawn := printf "%s/%s" (index . 1) (index . 2) -}}
-{{- if not (hasKey $root.Values $drawn) -}}
-{{- $there := lookup "v1" "Secret" $root.Release.Namespace (index . 1) | default dict -}}
-{{- $value := dig "data" (index . 2) "" $there | b64dec | default (randAlphaNum 40) -}}
-{{- $_ := set $root.Values $drawn (index . 3 | default $value) -}}
+{{- $cached := printf "%s/%s" (index . 1) (index . 2) -}}
+{{- if not (hasKey $root.Values $cached) -}}
+{{- $_ := set $root.Values $cached (or (index . 3) (include "meerkat.storedSecret" (slice . 0 3)) (randAlphaNum 40)) -}}
 {{- end -}}
-{{- get $root.Values $drawn -}}
+{{- get $root.Values $cached -}}
 {{- end }}
 
 {{/* Which database the servers use: "bundled", "external", or nothing for SQLite. */}}
@@ -20,15 +18,22 @@
 
 {{/* An external one always has `rdbms.password`. */}}
 {{- define "meerkat.databasePassword" -}}
-{{- include "meerkat.keptSecret" (list . (printf "%s-postgresql" (include "meerkat.fullname" .)) "password" .Values.rdbms.password) -}}
+{{- include "meerkat.keptSecret" (list . (include "meerkat.installedPasswordSecret" .) "password" .Values.rdbms.password) -}}
+{{- end }}
+
+{{/* The operator's Secret with the password of the bundled PostgreSQL, or nothing. */}}
+{{- define "meerkat.existingPasswordSecret" -}}
+{{- if eq (include "meerkat.database" .) "bundled" }}{{ .Values.postgresql.existingSecret | default "" }}{{ end -}}
 {{- end }}
 
 {{/* `urlquery` writes a space as +, which only a query takes for one. */}}
 {{- define "meerkat.databaseUrl" -}}
 {{- $host := default (printf "%s-postgresql" (include "meerkat.fullname" .)) .Values.rdbms.host -}}
-{{- $password := include "meerkat.databasePassword" . | urlquery | replace "+" "%20" -}}
-{{- $user := .Values.rdbms.username | urlquery | replace "+" "%20" -}}
-postgres://{{ $user }}:{{ $password }}@{{ $host }}/{{ .Values.rdbms.database }}
+{{- $login := .Values.rdbms.username | urlquery -}}
+{{- if not (include "meerkat.existingPasswordSecret" .) -}}
+{{- $login = printf "%s:%s" $login (include "meerkat.databasePassword" . | urlquery) -}}
+{{- end -}}
+postgres://{{ replace "+" "%20" $login }}@{{ $host }}/{{ .Values.rdbms.database }}
 {{- if .Values.rdbms.tls.required -}}
 ?sslmode=verify-full{{ if .Values.caSecret }}&sslrootcert=/etc/meerkat/tls/ca.crt{{ end }}
 {{- end -}}
@@ -40,7 +45,7 @@ postgres://{{ $user }}:{{ $password }}@{{ $host }}/{{ .Values.rdbms.database }}
 meerkat.toml: {{ tpl . $ | b64enc | quote }}
 {{- end }}
 {{- if not .Values.nodeCookieSecret }}
-cookie: {{ include "meerkat.keptSecret" (list . (include "meerkat.fullname" .) "cookie" .Values.nodeCookie) | b64enc | quote }}
+cookie: {{ include "meerkat.keptSecret" (list . (include "meerkat.installedCookieSecret" .) "cookie" .Values.nodeCookie) | b64enc | quote }}
 {{- end }}
 {{- if and (include "meerkat.database" .) (not .Values.rdbms.existingSecret) }}
 postgres-url: {{ include "meerkat.databaseUrl" . | b64enc | quote }}
@@ -48,6 +53,9 @@ postgres-url: {{ include "meerkat.databaseUrl" . | b64enc | quote }}
 {{- with .Values.redis }}{{ if and .password (not .existingSecret) }}
 redis-password: {{ .password | b64enc | quote }}
 {{- end }}{{ end }}
+{{- with .Values.redis }}{{ with .sentinel }}{{ if and .password (not .existingSecret) }}
+sentinel-password: {{ .password | b64enc | quote }}
+{{- end }}{{ end }}{{ end }}
 {{- with .Values.kafka }}{{ if and .password (not .existingSecret) }}
 kafka-password: {{ .password | b64enc | quote }}
 {{- end }}{{ end }}
@@ -73,6 +81,12 @@ s3-secret-key: {{ .secretKey | b64enc | quote }}
 {{- end }}
 {{- with .Values.redis.existingSecret }}
 - secret: { name: {{ . }}, items: [{ key: password, path: secrets/redis-password }] }
+{{- end }}
+{{- with (.Values.redis.sentinel).existingSecret }}
+- secret: { name: {{ . }}, items: [{ key: password, path: secrets/sentinel-password }] }
+{{- end }}
+{{- with .Values.kafka.clientCertSecret }}
+- secret: { name: {{ . }}, items: [{ key: tls.crt, path: kafka/tls.crt }, { key: tls.key, path: kafka/tls.key }] }
 {{- end }}
 {{- with .Values.kafka.existingSecret }}
 - secret: { name: {{ . }}, items: [{ key: password, path: secrets/kafka-password }] }

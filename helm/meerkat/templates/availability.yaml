@@ -9,7 +9,8 @@ spec:
   maxUnavailable: 1
   selector:
     matchLabels: {{- include "meerkat.selector" (list . "server") | nindent 6 }}
-{{- with .Values.autoscaling }}{{ if .enabled }}
+{{- /* An autoscaler would remove idle pods, whose nodes cannot leave the cluster. */}}
+{{- with .Values.autoscaling }}{{ if and .enabled (not $.Values.maintenance) }}
 ---
 apiVersion: autoscaling/v2
 kind: HorizontalPodAutoscaler

@@ -7,5 +7,9 @@ metadata:
 spec:
   secretName: {{ include "meerkat.tlsSecret" . }}
   issuerRef: { kind: {{ .Values.certManager.kind }}, name: {{ .Values.certManager.issuer }} }
-  dnsNames: {{- toYaml .Values.hosts | nindent 4 }}
+  {{- $names := .Values.hosts }}
+  {{- if .Values.certManager.serviceDomains }}
+  {{- range .Values.hosts }}{{ $names = concat $names (list (print "conference." .) (print "pubsub." .)) }}{{ end }}
+  {{- end }}
+  dnsNames: {{- concat $names (.Values.certManager.extraNames | default list) | uniq | toYaml | nindent 4 }}
 {{- end }}

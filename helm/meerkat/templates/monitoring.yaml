@@ -20,7 +20,11 @@ kind: PrometheusRule
 metadata:
   name: {{ $name }}
   labels: {{- merge (include "meerkat.labels" (list $ "server") | fromYaml) .labels | toYaml | nindent 4 }}
-spec: {{- $.Files.Get "files/rules.yml" | nindent 2 }}
+{{- $rules := $.Files.Get "files/rules.yml" }}
+{{- with $.Values.projectUrl }}
+{{- $rules = replace "runbook_url: docs/" (printf "runbook_url: %s/blob/main/docs/" (trimSuffix "/" .)) $rules }}
+{{- end }}
+spec: {{- $rules | nindent 2 }}
 {{- end }}{{ end }}
 {{- with .Values.monitoring.dashboard }}{{ if .enabled }}
 ---

@@ -8,6 +8,7 @@ metadata:
 spec:
   podSelector:
     matchLabels: {{- include "meerkat.selector" (list . "server") | nindent 6 }}
+  # Egress stays open: nodes connect to other XMPP servers, to their stores, and to the cloud's credential services.
   policyTypes: [Ingress]
   ingress:
     # Clients and other servers come from anywhere.

@@ -1,5 +1,6 @@
 {{- if eq (include "meerkat.database" .) "bundled" }}
 {{- $name := printf "%s-postgresql" (include "meerkat.fullname" .) -}}
+{{- if not .Values.postgresql.existingSecret }}
 apiVersion: v1
 kind: Secret
 metadata:
@@ -10,6 +11,7 @@ metadata:
 data:
   password: {{ include "meerkat.databasePassword" . | b64enc | quote }}
 ---
+{{- end }}
 apiVersion: v1
 kind: Service
 metadata:
@@ -32,18 +34,14 @@ spec:
     matchLabels: {{- include "meerkat.selector" (list . "postgresql") | nindent 6 }}
   template:
     metadata:
-      labels: {{- include "meerkat.selector" (list . "postgresql") | nindent 8 }}
+      labels: {{- include "meerkat.podLabels" (list . "postgresql") | nindent 8 }}
     spec:
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: 60
-      # The user `postgres` of the official image.
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 999
-        runAsGroup: 999
-        fsGroup: 999
-        fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: { type: RuntimeDefault }
+      securityContext: {{- include "meerkat.postgresqlPodSecurityContext" . | nindent 8 }}
+      {{- with .Values.priorityClassName }}
+      priorityClassName: {{ quote . }}
+      {{- end }}
       {{- with .Values.imagePullSecrets }}
       imagePullSecrets: {{- toYaml . | nindent 8 }}
       {{- end }}
@@ -85,7 +83,7 @@ spec:
       volumes:
         - { name: run, emptyDir: {} }
         - { name: tmp, emptyDir: {} }
-        - { name: password, secret: { secretName: {{ $name }}, defaultMode: 0440 } }
+        - { name: password, secret: { secretName: {{ .Values.postgresql.existingSecret | default $name | quote }}, defaultMode: 0440 } }
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -30,6 +30,12 @@ spec:
   {{- with .Values.loadBalancerIP }}
   loadBalancerIP: {{ . }}
   {{- end }}
+  {{- with .Values.loadBalancerClass }}
+  loadBalancerClass: {{ quote . }}
+  {{- end }}
+  {{- with .Values.loadBalancerSourceRanges }}
+  loadBalancerSourceRanges: {{- toYaml . | nindent 4 }}
+  {{- end }}
   externalTrafficPolicy: {{ .Values.service.lb.externalTrafficPolicy }}
   selector: {{- include "meerkat.selector" (list . "server") | nindent 4 }}
   ports:

@@ -4,14 +4,16 @@ kind: StatefulSet
 metadata:
   name: {{ include "meerkat.fullname" . }}
   labels: {{- include "meerkat.labels" (list . "server") | nindent 4 }}
+  {{- $replicas := include "meerkat.replicas" . }}
+  {{- if not $replicas }}
+  # Tells the next upgrade that this revision has no `replicas`.
+  annotations: { meerkat/replicas: autoscaler }
+  {{- end }}
 spec:
   serviceName: {{ include "meerkat.fullname" . }}
-  {{- if not .Values.autoscaling.enabled }}
-  replicas: {{ .Values.replicaCount }}
-  {{- else }}{{ with lookup "apps/v1" "StatefulSet" .Release.Namespace (include "meerkat.fullname" .) }}
-  # As many as there are: without a number Kubernetes takes one, and the others would go at once.
-  replicas: {{ .spec.replicas }}
-  {{- end }}{{ end }}
+  {{- with $replicas }}
+  replicas: {{ . }}
+  {{- end }}
   # After an outage a majority has to start together: the first is ready only when others are there.
   podManagementPolicy: Parallel
   selector:
@@ -19,7 +21,7 @@ spec:
   template:
     metadata:
       # Nothing here says a version: servers restart for another image or configuration, and not for another chart.
-      labels: {{- include "meerkat.selector" (list . "server") | nindent 8 }}
+      labels: {{- include "meerkat.podLabels" (list . "server") | nindent 8 }}
       annotations:
         # A changed configuration or password restarts the servers. The random cookie in it keeps passwords from being guessed.
         checksum/secret: {{ include "meerkat.secretData" . | sha256sum }}
@@ -31,6 +33,9 @@ spec:
       # Time to drain, and to stop.
       terminationGracePeriodSeconds: {{ add (mul 2 .Values.drainSeconds) 25 }}
       securityContext: {{- toYaml .Values.podSecurityContext | nindent 8 }}
+      {{- with .Values.priorityClassName }}
+      priorityClassName: {{ quote . }}
+      {{- end }}
       {{- with .Values.imagePullSecrets }}
       imagePullSecrets: {{- toYaml . | nindent 8 }}
       {{- end }}
@@ -53,9 +58,12 @@ spec:
         {{- end }}
       containers:
         - name: meerkat
-          image: {{ printf "%s:%s" .Values.image.repository (default .Chart.AppVersion .Values.image.tag) }}
+          image: {{ include "meerkat.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           env: {{- include "meerkat.environment" . | nindent 12 }}
+          {{- with .Values.extraEnvFrom }}
+          envFrom: {{- toYaml . | nindent 12 }}
+          {{- end }}
           ports:
             - { name: c2s, containerPort: 5222 }
             - { name: c2s-tls, containerPort: 5223 }
@@ -65,6 +73,10 @@ spec:
             - { name: https, containerPort: 5443 }
             - { name: cluster, containerPort: 4369 }
             - { name: metrics, containerPort: 9100 }
+          {{- if .Values.maintenance }}
+          # The image has no `sleep`. This command waits for a server that never starts.
+          args: [meerkatctl, started, --timeout, "604800"]
+          {{- else }}
           startupProbe:
             httpGet: { path: /healthz, port: metrics }
             periodSeconds: 1
@@ -80,12 +92,14 @@ spec:
           lifecycle:
             preStop:
               exec: { command: [meerkatctl, cluster, drain, --kubernetes] }
+          {{- end }}
           resources: {{- toYaml .Values.resources | nindent 12 }}
           securityContext: {{- toYaml .Values.securityContext | nindent 12 }}
           volumeMounts:
             - { name: data, mountPath: /var/lib/meerkat }
             - { name: config, mountPath: /etc/meerkat, readOnly: true }
             - { name: tmp, mountPath: /tmp }
+            {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
       volumes:
         - name: config
           projected:
@@ -95,6 +109,7 @@ spec:
         {{- if not .Values.persistence.enabled }}
         - { name: data, emptyDir: {} }
         {{- end }}
+        {{- with .Values.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}
   {{- with .Values.persistence }}{{ if .enabled }}
   volumeClaimTemplates:
     - metadata:
