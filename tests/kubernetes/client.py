@@ -5,7 +5,7 @@ import ssl
 from xml.etree.ElementTree import XMLPullParser
 
 PASSWORD = "secret"
-HEADER = "<stream:stream xmlns='jabber:client' xmlns:stream='http://etherx.jabber.org/streams' to='localhost' version='1.0'>"
+HEADER = "<stream:stream xmlns='jabber:client' xmlns:stream='http://etherx.jabber.org/streams' to='{}' version='1.0'>"
 CLIENT, SM = "{jabber:client}", "{urn:xmpp:sm:3}"
 TLS, SASL, BIND = "urn:ietf:params:xml:ns:xmpp-tls", "urn:ietf:params:xml:ns:xmpp-sasl", "urn:ietf:params:xml:ns:xmpp-bind"
 
@@ -20,10 +20,11 @@ class Ended(Exception):
 
 class Client:
     @classmethod
-    async def login(cls, address, name):
+    async def login(cls, address, name, domain="localhost", port=5222):
         """A stream of an account's, without a session."""
         client = cls()
-        client._reader, client._writer = await asyncio.open_connection(address, 5222)
+        client._domain = domain
+        client._reader, client._writer = await asyncio.open_connection(address, port)
         try:
             await client._open()
             await client.ask(f"<starttls xmlns='{TLS}'/>", f"{{{TLS}}}proceed")
@@ -83,5 +84,5 @@ class Client:
 
     async def _open(self):
         self._parser, self._depth = XMLPullParser(("start", "end")), 0
-        self.send(HEADER)
+        self.send(HEADER.format(self._domain))
         await self.next()

@@ -25,16 +25,19 @@ class Container:
         security = {**pod["spec"].get("securityContext", {}), **specification.get("securityContext", {})}
         user = security.get("runAsUser", stands_in.user[1])
         groups = security.get("fsGroup", user)
-        self._stop = stands_in.stop
+        self._stop, self._programs = stands_in.stop, stands_in.programs
         self._user = ["setpriv", f"--reuid={user}", f"--regid={security.get('runAsGroup', user)}", f"--groups={groups}",
                       "--no-new-privs", "--bounding-set=-all", "--inh-caps=-all", "--"]
         home = {"PATH": "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "HOME": "/"}
         self._environment = {**home, **stands_in.environment, "HOSTNAME": pod["metadata"]["name"], **environment}
-        command = specification.get("command") or stands_in.entrypoint
+        command = [*specification.get("command", stands_in.entrypoint),
+                   *specification.get("args", () if "command" in specification else stands_in.arguments)]
         script = ROOT + "".join(f"{line}\n" for line in [
             stands_in.change, *_names(pod, link, stands_in), *_mounts(specification, volumes, stands_in),
             "mount -o remount,bind,ro root" if security.get("readOnlyRootFilesystem") else "",
-            f"exec chroot root {shlex.join([*self._user, *command, *specification.get('args', ())])}",
+            # The soft limit that containerd 2 gives a container.
+            "ulimit -Sn 1024",
+            f"exec chroot root {shlex.join([*self._user, *command])}",
         ])
         self._process = subprocess.Popen(
             ["nsenter", f"--net={link.namespace}", "unshare", "--mount", "--uts", "--ipc", "--pid", "--fork", "--kill-child",
@@ -52,10 +55,18 @@ class Container:
             return None
 
     def run(self, command, seconds):
-        """A command within it, as `kubectl exec` does it. Raises `subprocess.TimeoutExpired`."""
+        """A command within it, as a probe or a hook runs it. Raises `subprocess.TimeoutExpired`."""
+        return self._enter(command, stdin=subprocess.DEVNULL, text=True, timeout=seconds)
+
+    def execute(self, command, given, seconds):
+        """The same for `kubectl exec`: input and output are bytes, and only the image's programs exist."""
+        if self._programs and command[0] not in self._programs:
+            return subprocess.CompletedProcess(command, 127, b"", f"{command[0]}: executable file not found in $PATH\n".encode())
+        return self._enter(command, input=given, timeout=seconds)
+
+    def _enter(self, command, **options):
         within = ["nsenter", f"--target={self._first()}", "--mount", "--uts", "--ipc", "--net", "--pid", "--root", "--wd"]
-        return subprocess.run([*within, *self._user, *command], env=self._environment, stdin=subprocess.DEVNULL,
-                              capture_output=True, text=True, timeout=seconds)
+        return subprocess.run([*within, *self._user, *command], env=self._environment, capture_output=True, **options)
 
     def stop(self):
         """Asks it to end."""

@@ -33,6 +33,8 @@ def start(programs, state):
         f"--service-account-key-file={key}", f"--service-account-signing-key-file={key}",
         "--service-account-issuer=https://kubernetes.default.svc", "--authorization-mode=RBAC",
         f"--service-cluster-ip-range={network.SERVICES}",
+        # The API server then forwards the WebSocket of `kubectl exec` to the kubelet, which needs no SPDY.
+        "--feature-gates=TranslateStreamCloseWebsocketRequests=false",
         # So long a pod stays on a machine that is not there; five minutes by default.
         "--default-unreachable-toleration-seconds=5", "--default-not-ready-toleration-seconds=5")
     api = _ready(authority)

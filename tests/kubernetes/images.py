@@ -18,6 +18,10 @@ class Image:
     files: dict = field(default_factory=dict)
     # A command that changes the container's files in the folder `root`.
     change: str = ""
+    # The default arguments of the entrypoint.
+    arguments: tuple = ()
+    # The only programs that `kubectl exec` finds. Empty: all of this machine's.
+    programs: tuple = ()
     # What a container is told to end by.
     stop: signal.Signals = signal.SIGTERM
 
@@ -30,12 +34,13 @@ def image(name):
             folder = Path(os.environ["MEERKAT_TESTS_RELEASED"]) if tag == "released" else Path(os.environ["MEERKAT_BIN"]).parent
             files = {f"/usr/local/bin/{program}": folder / program for program in ("meerkat", "meerkatctl")}
             environment = {"MEERKAT_CLUSTER_BY_HOSTNAME": "true", "MEERKAT_DATA": "/var/lib/meerkat"}
-            return Image(["meerkat"], ("meerkat", 1000), environment, files)
+            return Image(["tini", "--"], ("meerkat", 1000), environment, files, arguments=("meerkat",),
+                         programs=("meerkat", "meerkatctl"))
         case "postgres":
             program = "/usr/local/bin/docker-entrypoint.sh"
             environment = {"PATH": f"{POSTGRES}:/usr/sbin:/usr/bin:/sbin:/bin", "LANG": "C.UTF-8",
                            "PGDATA": "/var/lib/postgresql/data"}
             sample = POSTGRES.parents[3] / "share/postgresql" / POSTGRES.parent.name / "postgresql.conf.sample"
             listens = f"sed -i \"s/^#listen_addresses = .*/listen_addresses = '*'/\" root{sample}"
-            return Image([program], ("postgres", 999), environment, {program: ENTRYPOINT}, listens, signal.SIGINT)
+            return Image([program], ("postgres", 999), environment, {program: ENTRYPOINT}, listens, stop=signal.SIGINT)
     raise NotImplementedError(f"the rehearsal has nothing that stands for the image {name}")

@@ -4,6 +4,7 @@ import time
 from datetime import datetime, timezone
 
 import network
+import streaming
 from api import Refused, Watched
 from pod import Pod
 
@@ -25,6 +26,7 @@ class Kubelet:
         self.failures = []
         self._machines, self._pods = {}, {}
         Watched(api, "/api/v1/pods", self._changed).start()
+        streaming.serve(self)
         threading.Thread(target=self._beat, daemon=True).start()
 
     def add_machine(self, name):
@@ -42,7 +44,7 @@ class Kubelet:
                 pod.lose()
 
     def pod(self, namespace, name):
-        return next(pod for pod in self._pods.values()
+        return next(pod for pod in list(self._pods.values())
                     if (pod.item["metadata"]["namespace"], pod.item["metadata"]["name"]) == (namespace, name))
 
     def fail(self, what):
@@ -76,6 +78,7 @@ class Kubelet:
         room = {"cpu": "8", "memory": "32Gi", "pods": "110", "ephemeral-storage": "100Gi"}
         ready = {"type": "Ready", "status": "True", "reason": "KubeletReady", "lastHeartbeatTime": now}
         status = {"capacity": room, "allocatable": room, "conditions": [ready],
+                  "daemonEndpoints": {"kubeletEndpoint": {"Port": streaming.PORT}},
                   "addresses": [{"type": "InternalIP", "address": machine.address}]}
         try:
             self.api.patch(f"/api/v1/nodes/{machine.name}/status", {"status": status})

@@ -8,7 +8,7 @@ import traceback
 from pathlib import Path
 
 from operations import Operator, say
-from steps import STEPS
+from steps import INDEPENDENT, STEPS
 
 STATE = Path("/mnt")
 MACHINES = ["machine-1", "machine-2", "machine-3"]
@@ -16,14 +16,17 @@ MACHINES = ["machine-1", "machine-2", "machine-3"]
 
 def main():
     parser = argparse.ArgumentParser(prog="tests/kubernetes/run", description=__doc__)
-    parser.add_argument("steps", nargs="*", metavar="STEP", help="only these, after `install`")
+    parser.add_argument("steps", nargs="*", metavar="STEP", help="only these, after `install` if they need it")
     parser.add_argument("--list", action="store_true", help="print the steps")
     chosen = parser.parse_args()
     if unknown := set(chosen.steps) - set(STEPS):
         parser.error(f"there is no step {' or '.join(sorted(unknown))}; --list prints them")
     if chosen.list:
         return print("\n".join(f"{name:19}{step.__doc__}" for name, step in STEPS.items()))
-    steps = {name: step for name, step in STEPS.items() if not chosen.steps or name in [*chosen.steps, "install"]}
+    names = {*chosen.steps} or {*STEPS}
+    if names - {*INDEPENDENT}:
+        names.add("install")
+    steps = {name: step for name, step in STEPS.items() if name in names}
     sys.exit(rehearse(steps))
 
 
@@ -43,7 +46,7 @@ def rehearse(steps):
                 traceback.print_exc(file=sys.stdout)
             failed.append(name)
         times[name] = time.monotonic() - began
-        if failed == ["install"]:
+        if "install" in failed:
             break  # Everything else needs it.
     print()
     for name, seconds in times.items():

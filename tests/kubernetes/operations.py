@@ -9,6 +9,7 @@ from contextlib import contextmanager
 from datetime import datetime
 from pathlib import Path
 
+import cert_manager
 import control_plane
 import network
 from client import PASSWORD
@@ -17,6 +18,8 @@ from kubelet import Kubelet
 from proxy import Proxy
 
 PAIRS = 6
+# The variables that name the programs, by major version.
+HELMS = {3: "MEERKAT_TESTS_HELM", 4: "MEERKAT_TESTS_HELM4"}
 
 
 def say(text):
@@ -30,17 +33,21 @@ class Operator:
         (state / "container").mkdir()
         network.prepare()
         self.api = control_plane.start(Path(os.environ["MEERKAT_TESTS_KUBERNETES"]), state)
+        cert_manager.start(self.api)
         proxy = Proxy(self.api)
         NameServer(proxy)
         self.kubelet = Kubelet(self.api, proxy, state, lambda text: say(f"  ({text})"))
         for machine in machines:
             self.kubelet.add_machine(machine)
 
-    def helm(self, *words):
-        return self._command("helm", os.environ["MEERKAT_TESTS_HELM"], words)
+    def helm(self, *words, version=3):
+        return self._command(f"helm{version}", os.environ[HELMS[version]], words)
 
     def kubectl(self, *words):
-        return self._command("kubectl", "kubectl", words)
+        return self._command("kubectl", os.environ["MEERKAT_TESTS_KUBECTL"], words)
+
+    def kubeconfig(self, namespace):
+        return (self.state / "kubeconfig").read_text().replace("user: operator}", f"user: operator, namespace: {namespace}}}")
 
     def _command(self, name, program, words):
         say(f"$ {name} {shlex.join(words)}")

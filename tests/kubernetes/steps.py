@@ -3,15 +3,14 @@ import base64
 import re
 import shutil
 import ssl
-import subprocess
-import time
-from pathlib import Path
 
 from api import Refused
+from cert_manager import self_sign
+from guide_walk import guide
 from health_check import check_control_d
+from observations import containers, is_cluster, listed, machine_of, pods, until, were_one_by_one
 from operations import say
-
-CHART = str(Path(__file__).parents[2] / "helm/meerkat")
+from releases import CHART, kept_secrets, replica_count
 
 
 def install(operator):
@@ -53,6 +52,17 @@ def scale(operator):
             until(f"there are {count} pods", lambda: len(pods(operator)) == count, 120)
             is_cluster(operator, count)
     assert containers(operator) == before, "pods were made anew that should have stayed"
+
+
+def scale_to_zero(operator):
+    """0 replicas stop the cluster: three nodes start again as three, and one as one"""
+    for count in (0, 3, 1, 0, 1, 3):
+        operator.helm("upgrade", "meerkat", CHART, "--reuse-values", "--set", f"replicaCount={count}", "--wait", "--timeout=3m")
+        operator.kubectl("wait", "pods", "--selector=app.kubernetes.io/component=server,app.kubernetes.io/instance=meerkat,"
+                         f"apps.kubernetes.io/pod-index notin ({','.join(map(str, range(count)))})", "--for=delete", "--timeout=2m")
+        if count:
+            is_cluster(operator, count)
+    operator.run("meerkat-0", "meerkatctl", "account", "checkUser", "--user", "sender0@localhost")
 
 
 def delete_pod(operator):
@@ -99,9 +109,7 @@ def renew_certificate(operator):
     """a certificate from a secret is shown to clients, and so is its renewal, without a restart"""
     def issue():
         files = {name: operator.state / name for name in ("tls.crt", "tls.key")}
-        subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
-                        "-subj", "/CN=localhost", "-addext", "subjectAltName=DNS:localhost",
-                        "-out", files["tls.crt"], "-keyout", files["tls.key"]], check=True, capture_output=True)
+        self_sign(["localhost"], *files.values())
         return {"metadata": {"name": "renewed"}, "type": "kubernetes.io/tls",
                 "data": {name: base64.b64encode(file.read_bytes()).decode() for name, file in files.items()}}
 
@@ -196,65 +204,12 @@ def uninstall(operator):
     operator.run("meerkat-0", "meerkatctl", "account", "checkUser", "--user", "sender0@localhost")
 
 
-def were_one_by_one(operator, name="meerkat", namespace="default"):
-    """Pods were made anew from the last to the first, each when the one before was ready."""
-    items = [pod for _, pod in sorted(pods(operator, name, namespace).items(), reverse=True)]
-    for first, second in zip(items, items[1:]):
-        ready = next(one for one in first["status"]["conditions"] if one["type"] == "Ready")
-        assert ready["status"] == "True" and ready["lastTransitionTime"] <= second["metadata"]["creationTimestamp"], (
-            f"{second['metadata']['name']} was made anew before {first['metadata']['name']} was ready")
+def by_name(*steps):
+    return {step.__name__.replace("_", "-"): step for step in steps}
 
 
-def pods(operator, name="meerkat", namespace="default"):
-    """The servers' pods that are not about to go."""
-    items = operator.api.get(f"/api/v1/namespaces/{namespace}/pods")["items"]
-    return {item["metadata"]["name"]: item for item in items
-            if re.fullmatch(rf"{name}-\d+", item["metadata"]["name"]) and "deletionTimestamp" not in item["metadata"]}
-
-
-def containers(operator, name="meerkat"):
-    """Of each server a value that changes when it starts again, in the same pod or in a new one."""
-    return {pod: (item["metadata"]["uid"], [one["restartCount"] for one in item["status"].get("containerStatuses", ())])
-            for pod, item in pods(operator, name).items()}
-
-
-def machine_of(operator, pod):
-    return pods(operator).get(pod, {"spec": {}})["spec"].get("nodeName")
-
-
-def listed(operator, pod, namespace="default"):
-    """The nodes that a pod lists, or nothing while it cannot say."""
-    try:
-        text = operator.run(pod, "meerkatctl", "mnesia", "running_db_nodes", namespace=namespace)
-    except (AssertionError, StopIteration):
-        return []
-    return re.findall(r"'([^']+)'", text)
-
-
-def is_cluster(operator, count, name="meerkat", namespace="default"):
-    """Each pod lists the nodes of all, itself last, in the form that scripts know."""
-    nodes = [f"meerkat@{name}-{number}.{name}.{namespace}.svc.cluster.local" for number in range(count)]
-    there = {f"{name}-{number}": node for number, node in enumerate(nodes)}
-
-    def is_whole():
-        return all(sorted(listed(operator, pod, namespace)) == sorted(nodes) for pod in there)
-
-    until(f"{count} pods list the same nodes", is_whole, 120)
-    for pod, node in there.items():
-        text = operator.run(pod, "meerkatctl", "mnesia", "running_db_nodes", namespace=namespace)
-        assert listed(operator, pod, namespace)[-1] == node, f"{pod} does not list itself last: {text}"
-        assert text == "[" + ",\n ".join(f"'{one}'" for one in re.findall("'([^']+)'", text)) + "]\n", f"{pod} lists {text}"
-    say(f"{pod}$ meerkatctl mnesia running_db_nodes\n{text}")
-
-
-def until(what, holds, seconds):
-    began = time.monotonic()
-    while not holds():
-        assert time.monotonic() - began < seconds, f"not within {seconds} s: {what}"
-        time.sleep(0.2)
-    say(f"{what}: after {time.monotonic() - began:.1f} s")
-
-
-STEPS = {step.__name__.replace("_", "-"): step for step in (
-    install, telnet, upgrade, scale, delete_pod, evict, autoscale, renew_certificate, lose_machine, lose_all, roll_back,
-    second_release, uninstall)}
+# These install releases of their own.
+INDEPENDENT = by_name(replica_count, kept_secrets, guide)
+STEPS = INDEPENDENT | by_name(
+    install, telnet, upgrade, scale, scale_to_zero, delete_pod, evict, autoscale, renew_certificate, lose_machine, lose_all,
+    roll_back, second_release, uninstall)
