@@ -135,7 +135,8 @@ def secrets_are_in_secrets():
 def random_secrets():
     """cookie and password are drawn anew for each installation, and are the same wherever they are"""
     one, other = (
-        {name: decoded(thing) for name, thing in render().items() if thing["kind"] == "Secret"} for _ in range(2))
+        {name: decoded(thing) for name, thing in render(*values).items() if thing["kind"] == "Secret"}
+        for values in ([], ["--set", "nodeCookie=null"]))
     cookie, password = one["Secret/meerkat"]["cookie"], one["Secret/meerkat-postgresql"]["password"]
     if min(len(cookie), len(password)) < 40 or cookie == password:
         yield f"too easy to guess: {cookie}, {password}"

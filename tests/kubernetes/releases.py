@@ -83,6 +83,9 @@ def switch_autoscaling(release):
     release.autoscale(8)
     release.helm("rollback", "meerkat")
     release.expect(*((7, 7) if release.version == 3 else (8, None)))
+    # The revision that enabled autoscaling.
+    release.helm("rollback", "meerkat", "4", *release.force)
+    release.expect(4, 4)
 
     release.upgrade("autoscaling.enabled=false,replicaCount=0", *release.force)
     release.expect(0, 0)

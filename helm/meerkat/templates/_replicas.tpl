@@ -5,7 +5,7 @@
      count is kept for as long as dropping it would reset it. */}}
 {{- define "meerkat.replicas" -}}
 {{- if not .Values.autoscaling.enabled -}}
-{{- int .Values.replicaCount -}}
+{{- if hasKey .Values "replicaCount" }}{{ int .Values.replicaCount }}{{ end -}}
 {{- else -}}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (include "meerkat.fullname" .) -}}
 {{- if not .spec.replicas -}}

@@ -30,7 +30,7 @@
 
 {{/* Non-empty if both secrets are known and differ. Their readers ignore a final line break: (list ONE OTHER). */}}
 {{- define "meerkat.secretsDiffer" -}}
-{{- $one := regexReplaceAll "[\r\n]+$" (index . 0) "" -}}
+{{- $one := regexReplaceAll "[\r\n]+$" (index . 0 | default "") "" -}}
 {{- $other := regexReplaceAll "[\r\n]+$" (index . 1) "" -}}
 {{- if and $one $other (ne $one $other) }}yes{{ end -}}
 {{- end }}
