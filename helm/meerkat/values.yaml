@@ -174,7 +174,7 @@ s3:
   bucket: ""
   # The endpoint, such as https://s3.example.com. Empty: Amazon S3 in the region.
   endpoint: ""
-  # The region.
+  # The bucket's region. Without keys, an empty one means `AWS_REGION`, which EKS sets.
   region: us-east-1
   # The access key. Without keys, the nodes use the AWS credential chain, such as IRSA or EKS Pod Identity.
   accessKey: ""
