@@ -5,8 +5,8 @@ use std::path::Path;
 
 use crate::config::{self, Change, Config};
 
-/// A script gets every key as TOML. A terminal gets the changed settings and a verdict. Warnings go to standard error and
-/// do not affect the exit code: the check may run as another user, or on another machine, than the server.
+/// A terminal gets the changed settings. A script gets every key as TOML, with the warnings and the verdict as comments.
+/// Warnings do not affect the exit code: the check may run as another user, or on another machine, than the server.
 pub fn report(config: &Config, file: Option<&Path>, data_dir: &Path) -> io::Result<()> {
     let mut warnings: Vec<String> =
         config::unreadable_files(config).iter().map(ToString::to_string).collect();
@@ -14,20 +14,20 @@ pub fn report(config: &Config, file: Option<&Path>, data_dir: &Path) -> io::Resu
     let mut out = io::stdout().lock();
     let is_terminal = out.is_terminal();
     let settings = if is_terminal { changed_settings(config) } else { config::resolved_toml(config) };
-    let written = out.write_all(settings.as_bytes()).and_then(|()| out.flush());
-    for warning in &warnings {
-        eprintln!("warning: {warning}");
-    }
-    written?;
-    if !is_terminal {
-        return Ok(());
-    }
     let name = file.map_or_else(|| "no file".to_owned(), |file| file.display().to_string());
-    match warnings.len() {
-        0 => writeln!(out, "The configuration ({name}) is valid."),
-        1 => writeln!(out, "The configuration ({name}) is valid, with 1 warning."),
-        count => writeln!(out, "The configuration ({name}) is valid, with {count} warnings."),
+    let verdict = match warnings.len() {
+        0 => format!("The configuration ({name}) is valid."),
+        1 => format!("The configuration ({name}) is valid, with 1 warning."),
+        count => format!("The configuration ({name}) is valid, with {count} warnings."),
+    };
+    writeln!(out, "{settings}")?;
+    let prefix = if is_terminal { "" } else { "# " };
+    let remarks = warnings.iter().map(|warning| format!("warning: {warning}")).chain([verdict]);
+    for remark in remarks {
+        // A file name must not end the comment.
+        writeln!(out, "{prefix}{}", remark.replace(char::is_control, " "))?;
     }
+    out.flush()
 }
 
 fn changed_settings(config: &Config) -> String {

@@ -15,8 +15,7 @@ async def the_log_tells_sessions_and_no_secrets(fixture):
     for secret in [*server.passwords, *(body for body in Client.said if len(body) > 10)]:
         assert secret not in log, f"the log has {secret!r}"
     lines = log.splitlines()
-    # The hard open-file limit is the machine's, and may be below the default of limits.connections.
-    troubles = [line for line in lines if re.search(r" (WARN|ERROR) |panicked", line) and "limit is too low" not in line]
+    troubles = [line for line in lines if re.search(r" (WARN|ERROR) |panicked", line)]
     assert not troubles, troubles
     # Since the last start: what a killed server began it could not end.
     start = max(n for n, line in enumerate(lines) if line.startswith("Meerkat "))

@@ -26,6 +26,10 @@ hosts = ["{domain}"]
 certificate = "{certificate}"
 key = "{key}"
 
+# Within the open-file limit of any machine, so that the server has nothing to warn about.
+[limits]
+connections = 500
+
 [listen]
 s2s = []
 component = []

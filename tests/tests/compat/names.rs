@@ -78,9 +78,7 @@ fn configuration_keys_are_taken() {
         let mut check = Command::new(&binaries().server);
         check.arg("--check").arg("--config").arg(config);
         let said = run(check, "");
-        // The files of the examples do not exist.
-        let errors: Vec<&str> = said.error.lines().filter(|line| !line.contains(": cannot read /")).collect();
-        assert_eq!((said.code, errors), (0, vec![]), "{}", version.display());
+        assert_eq!((said.code, &*said.error), (0, ""), "{}", version.display());
     }
 }
 

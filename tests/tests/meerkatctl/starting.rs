@@ -85,12 +85,13 @@ fn check_reports_unreadable_files_and_gives_a_person_a_verdict() {
     };
     let said = run(check(), "");
     let warnings = format!(
-        "warning: tls.certificates[0].certificate: cannot read missing.crt: No such file or directory (os error 2)\n\
-         warning: tls.certificates[0].key: cannot read {}: is a directory\n",
+        "# warning: tls.certificates[0].certificate: cannot read missing.crt: No such file or directory (os error 2)\n\
+         # warning: tls.certificates[0].key: cannot read {}: is a directory\n",
         folder.display()
     );
-    assert_eq!((said.code, said.error), (0, warnings));
-    assert!(said.out.contains("\n[limits]\n") && !said.out.contains("is valid"), "{}", said.out);
+    let out = said.done();
+    assert!(out.contains("\n[limits]\n") && out.contains(&warnings), "{out}");
+    assert!(out.lines().last().is_some_and(|line| line.starts_with("# The configuration (")), "{out}");
 
     let said = on_terminal(&check());
     assert!(said.code == 0 && said.out.lines().count() < 12, "{}", said.out);

@@ -69,7 +69,7 @@ fn data_in_sqlite_stays_in_use_with_a_warning() {
     server.ctl(&["account", "removeUser", "--user", "juliet@localhost"]).done();
     let checked = check(&server, &variables);
     assert!(checked.code == 0 && checked.out.contains("main = \"sqlite\""), "{}", checked.out);
-    assert!(checked.error.contains(WARNING), "{}", checked.error);
+    assert!(checked.out.contains(WARNING), "{}", checked.out);
     assert!(check(&server, &[variables[0], (MAIN, "sqlite")]).done().contains("main = \"sqlite\""));
     assert!(check(&server, &[variables[0], (MAIN, "postgres")]).done().contains("main = \"postgres\""));
 }
