@@ -13,6 +13,7 @@ pub mod commands;
 pub mod component;
 pub mod config;
 pub mod ctl;
+mod data_lock;
 pub mod database;
 pub mod devices;
 pub mod directory;

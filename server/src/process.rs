@@ -17,6 +17,7 @@ use tokio::signal::unix::{SignalKind, signal};
 use crate::admin::socket::ControlSocket;
 use crate::admin::{self, Admin};
 use crate::config::{self, Config};
+use crate::data_lock::DataLock;
 use crate::membership::OpenError;
 use crate::node::{Node, StartError};
 use crate::telemetry::logging::{self, Logging};
@@ -73,6 +74,7 @@ pub fn main() -> ExitCode {
         print!("{}", config::resolved_toml(&config));
     }
     let logging = Arc::new(logging::init(&config.general));
+    let _in_use = DataLock::for_server(&data_dir);
     log_store(&config, &data_dir);
     open_files::raise();
     open_files::warn_if_too_low(&config);

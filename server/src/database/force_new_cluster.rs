@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use super::Place;
 use crate::config;
+use crate::data_lock::DataLock;
 use crate::membership;
 use crate::plugins;
 use crate::telemetry::metrics::Metrics;
@@ -13,6 +14,7 @@ pub fn force_new_cluster(place: &Place, force: bool) -> Result<String, String> {
     // The one TLS provider; whoever asks for the default gets this one.
     let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
     let (mut config, data_dir) = place.read()?;
+    let _exclusive = DataLock::for_offline_command(&data_dir).map_err(|error| error.to_string())?;
     config.settle(data_dir.clone());
     let around = membership::read_environment(&config::environment(), &data_dir)?;
     let plan = membership::plan(&around, &config.cluster).map_err(|error| error.to_string())?;

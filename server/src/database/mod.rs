@@ -15,6 +15,7 @@ use xmpp_core::date::format_utc;
 
 use crate::admin::SOCKET_NAME;
 use crate::config::{self, Config, MainStore};
+use crate::data_lock::DataLock;
 use crate::membership;
 use crate::permissions;
 use crate::plugins::tools::{self, Accepted, Status};
@@ -218,6 +219,7 @@ fn is_stream(folder: &Path) -> bool {
 }
 
 fn forget_cluster(data_dir: &Path) -> Result<Outcome, String> {
+    let _exclusive = DataLock::for_offline_command(data_dir).map_err(|error| error.to_string())?;
     let folder = membership::ClusterFolder::of(data_dir);
     let name = folder.folder().display();
     let deleted = folder.delete().map_err(|error| {

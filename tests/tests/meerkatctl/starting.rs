@@ -4,7 +4,9 @@ use std::fs::{self, Permissions};
 use std::os::unix::fs::{PermissionsExt, chown};
 use std::process::Command;
 
-use crate::server::{Server, binaries, on_terminal, run};
+use meerkat_tests::ports::free_port;
+
+use crate::server::{Server, binaries, on_terminal, run, tool};
 
 /// Runs its arguments in a network namespace in which another program has port 9100.
 const PORT_TAKEN: [&str; 5] = [
@@ -107,4 +109,23 @@ fn the_first_lines_have_the_urls_of_the_domain() {
     assert!(!log.contains("https://localhost") && !log.contains("Ctrl-C") && !log.contains("setup"), "{log}");
     let log = Server::start_with(&[domain, ("MEERKAT__GENERAL__HTTP_URL", "https://chat.example.org")]).log();
     assert!(log.contains("  HTTP      https://chat.example.org/ ("), "{log}");
+}
+
+#[test]
+fn offline_commands_do_not_change_the_cluster_of_a_starting_server() {
+    let mut server = Server::absent();
+    let data = server.data();
+    fs::create_dir_all(data.join("cluster")).expect("a directory");
+    // It waits for this database, and has no control socket meanwhile.
+    let url = format!("postgres://meerkat@127.0.0.1:{}/meerkat", free_port());
+    server.run(&[("MEERKAT__STORAGE__POSTGRES__URL", &url)]);
+    server.wait_for_log("the main store is");
+    let offline = |words: &[&str]| tool(&[words, &["--data", data.to_str().expect("UTF-8")]].concat(), "");
+    for words in [&["db", "forgetCluster"][..], &["cluster", "bootstrap", "--force"]] {
+        let said = offline(words).refused();
+        assert!(said.contains("a server is starting or running"), "{said}");
+    }
+    server.signal("KILL");
+    server.wait();
+    assert!(offline(&["db", "forgetCluster"]).done().contains("Deleted"));
 }
