@@ -146,7 +146,7 @@ upgrade_keeps_remote_metrics() {
 }
 
 has_no_project_url() {
-  dpkg-deb --field "$package" Depends | grep ca-certificates && [ -z "$(dpkg-deb --field "$package" Homepage)" ] &&
+  dpkg-deb --field "$package" Recommends | grep ca-certificates && [ -z "$(dpkg-deb --field "$package" Homepage)" ] &&
     ! dpkg-deb --fsys-tarfile "$package" | tar -xO ./usr/share/doc/meerkat/copyright | grep '^Source:'
 }
 
