@@ -17,12 +17,15 @@ OF_PARTS = {
     "packaging": ["man-db"],
     "monitoring": ["prometheus", "prometheus-alertmanager", "prometheus-node-exporter"],
     "chart": ["python3-venv"],
-    "helm": ["postgresql-15", "iproute2", "iptables", "etcd-server", "openssl"],
+    "helm": ["postgresql-15", "iproute2", "iptables", "etcd-server", "openssl", "tini"],
+    "guides": ["python3-venv", "postgresql-15", "debhelper", "debootstrap", "binutils", "unbound", "prosody", "lua-unbound",
+               "nginx-light", "iproute2", "iptables", "openssl", "go-sendxmpp", "zbar-tools"],
     "docker": ["docker.io", "docker-compose", "debootstrap", "iptables", "iproute2", "binutils", "go-sendxmpp", "kcat", "curl"],
     "count": ["valgrind"],
 }
 OF_LONG_PARTS = {
-    "packaging": ["debhelper", "lintian", "debootstrap", "gdb"],
+    "packaging": ["debhelper", "lintian", "debootstrap", "gdb", "iproute2"],
+    "docker": ["slirp4netns", "unbound", "openssl"],
     "federation": ["postgresql-15", "iptables", "biboumi", "ngircd", "ldnsutils", "slapd", "coturn", "nginx-light", "chromium",
                    "firefox-esr", "libmagic1", "dino-im", "xvfb", "xdotool", "dbus-daemon", "libglib2.0-bin"],
 }
@@ -30,12 +33,13 @@ OF_LONG_PARTS = {
 PROGRAMS = {
     "unit": {"java": "default-jre-headless", "mvn": "maven", "go": "golang"},
     "interop": {"npm": "npm", "profanity": "profanity-light", "go": "golang"},
-    "federation": {"npm": "npm"},
+    "federation": {"npm": "npm", "go": "golang"},
     "packaging": {"npm": "npm"},
     "docker": {"npm": "npm"},
     "monitoring": {"npm": "npm"},
     "chart": {"go": "golang"},
-    "helm": {"go": "golang", "kubectl": "kubernetes-client"},
+    "helm": {"go": "golang"},
+    "guides": {"npm": "npm", "go": "golang"},
 }
 
 

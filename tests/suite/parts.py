@@ -23,15 +23,16 @@ PARTS = {
     "monitoring": "alert rules and dashboards, with a real Prometheus that watches the server",
     "chart": "the Helm chart: what each value changes, and whether Kubernetes takes it",
     "docker": "the image and the compose stack under a real Docker daemon (needs root)",
+    "guides": "the commands of the README and of the install and backup guides, as written (needs root)",
     "helm": "the chart in a real control plane of Kubernetes, as an operator uses it (needs root)",
     "count": "instructions per routed message, against the numbers kept in tests/callgrind",
     "storms": "the simulation of many nodes, a hundred seeds of each test",
     "fuzz": "each fuzz target for a minute",
 }
-LONG_ONLY = {"upgrade", "helm", "storms", "fuzz"}
+LONG_ONLY = {"upgrade", "guides", "helm", "storms", "fuzz"}
 # What they need beside the programs: installed while the compiler works.
 TOOLS = {"unit": ["kafka", "s3"], "interop": ["python", "node", "s3"], "federation": ["python", "node", "pebble"], "chart": ["helm"],
-         "helm": ["helm", "kubernetes"], "failover": ["python"]}
+         "helm": ["helm", "helm4", "kubectl", "kubernetes"], "guides": ["python", "pebble"], "failover": ["python"]}
 # The commits from which a cluster must upgrade. `helm` uses only the first.
 RELEASES = ["2544951", "6676382"]
 LONG = {"MEERKAT_OUTAGE_SECONDS": "60"}
@@ -40,15 +41,23 @@ LONG = {"MEERKAT_OUTAGE_SECONDS": "60"}
 # else takes one, for seconds. With more at a time all of it takes as long, and time limits are reached.
 LONGEST = {
     "server": 1, "interop": 0.5, "kafka": 0.5, "cluster": 0.5, "outages": 0.5, "stores": 1, "postgres": 1, "scenarios": 1,
-    "federation": 1.5, "failover": 1, "chaos": 1, **{f"upgrade-{commit}": 1 for commit in RELEASES},
+    "helm": 1, "docker-guides": 1, "guides": 1, "federation": 1.5, "failover": 1, "chaos": 1, **{f"upgrade-{commit}": 1 for commit in RELEASES},
     "meerkatctl": 1, "cold": 1, "count": 1, "redis": 1,
     "docker": 0.5, "uploads": 0.5, "timely": 0.5, "monitoring": 0.5, "links": 0.5, "examined": 0.5,
 }
 # Rust tests that only the long form runs, by program. Each takes 20 seconds or more.
 SLOW_TESTS = {
     "tests/kafka": ["kill::two_servers_on_postgres", "secure::every_mechanism_over_tls",
-                    "full::the_oldest_events_are_lost_and_chat_goes_on"],
-    "tests/cluster": ["failover::a_node_that_finds_only_the_old_primary_is_not_ready",
+                    "full::the_oldest_events_are_lost_and_chat_goes_on", "logins::a_client_certificate_is_the_login",
+                    "logins::tokens_of_an_endpoint_are_refreshed_and_its_outage_blocks_no_chat",
+                    "logins::a_token_file_is_read_again"],
+    "tests/redis": ["sentinel::a_failover_to_a_replica_that_lost_writes_makes_nothing_wrong"],
+    "tests/meerkatctl": ["aws_credentials::temporary_credentials_are_refreshed_and_outlast_an_outage_of_their_source",
+                         "aws_credentials::every_source_signs_requests_that_s3_accepts"],
+    "tests/cluster": ["backup::another_identity_is_final_only_when_no_other_node_is_joining",
+                      "cookie::the_cookie_changes_with_a_stop_of_all_nodes",
+                      "directories::a_shared_directory_stays_shared_until_a_node_gets_a_copy",
+                      "failover::a_node_that_finds_only_the_old_primary_is_not_ready",
                       "lost::when_all_come_back_without_a_disk_they_are_a_cluster_again",
                       "operator::when_most_disks_are_lost_one_begins_anew_and_the_others_join_it"],
     "tests/outages": ["away::a_database_that_hangs_and_goes_on", "conflicts::deadlocks_and_serialisation_failures"],
@@ -220,8 +229,12 @@ def chart(source, _programs, _binaries, _is_long):
 
 def docker(source, _programs, _binaries, is_long):
     image = job("docker", ["tests/docker/run", *["--short"] * (not is_long)], folder=source, limit=3600)
-    compose = job("compose", ["tests/docker/compose"], folder=source, limit=3600, uses_standard_ports=True)
-    return [image, compose] if is_long else [image]
+    as_written = job("docker-guides", ["tests/docker/guides"], folder=source, limit=3600)
+    return [image, as_written] if is_long else [image]
+
+
+def guides(source, _programs, _binaries, _is_long):
+    return [job("guides", ["tests/guides/run"], folder=source, limit=3600)] if has_networks("guides") else []
 
 
 def helm(source, _programs, _binaries, _is_long):
