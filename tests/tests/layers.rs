@@ -111,6 +111,18 @@ const RULES: &[Rule] = &[
         why: "PubSub knows the router and storage, and no socket",
     },
     Rule {
+        layer: "server/src/acme",
+        except: &[],
+        never: &["crate::modules", "crate::plugins", "crate::session", "crate::c2s", "crate::node"],
+        why: "ACME knows the store and TLS, and no session",
+    },
+    Rule {
+        layer: "server/src/setup",
+        except: &[],
+        never: &["crate::node", "crate::router", "crate::session", "crate::storage"],
+        why: "setup runs in the tool, beside the server",
+    },
+    Rule {
         layer: "server/src/ctl",
         except: &[],
         never: &["crate::node", "crate::router", "crate::session", "crate::storage", "tokio::"],
