@@ -266,7 +266,7 @@ async fn a_subscription_reads_nothing() {
 
 /// Rows of rosters that are read for a subscription between people on two nodes, with so many contacts each.
 async fn rows_read_by_two_nodes(contacts: u32) -> usize {
-    let cluster = TestCluster::new(2).await;
+    let cluster = Box::pin(TestCluster::new(2)).await;
     for own in [ROMEO, JULIET] {
         let owner = cluster.nodes[0].account(own).await;
         for number in 0..contacts {
