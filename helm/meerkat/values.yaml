@@ -281,7 +281,7 @@ monitoring:
     # The labels by which the sidecar selects it.
     labels: { grafana_dashboard: "1" }
 
-# The web address of the project's repository. Alerts link to URL/blob/main/docs/runbooks.md. Empty: they name the file and section.
+# The web address of the project's repository. Alerts link to docs/runbooks.md below its /blob/main/. Empty: they name the file and section.
 projectUrl: ""
 
 # Replaces the chart's name in the names of all objects.

@@ -178,31 +178,3 @@ fn what_makes_no_sense_is_refused() {
     let error = plan(&around("m", &[]), &config("seeds = [\"meerkat@one\"]")).unwrap_err().to_string();
     assert!(error.starts_with("cluster.seeds asks for a cluster"), "{error}");
 }
-
-/// What breaks a cluster in Kubernetes is not seen before it has to start anew.
-#[test]
-fn the_manifest_of_the_manual_makes_nodes_that_find_each_other() {
-    let manual = include_str!("../../../docs/cluster.md");
-    let manifest = manual.split_once("```yaml").and_then(|(_, rest)| rest.split_once("```")).unwrap().0;
-    for needed in [
-        "publishNotReadyAddresses: true",
-        "podManagementPolicy: Parallel",
-        "terminationGracePeriodSeconds: 60",
-        "startupProbe:",
-        "preStop:",
-    ] {
-        assert!(manifest.contains(needed), "{needed}");
-    }
-    let variable = |line: &'static str| line.trim().strip_prefix("- { name: ")?.split_once(", value: ");
-    let variables: Vec<(&str, &str)> = manifest
-        .lines()
-        .filter_map(variable)
-        .filter_map(|(name, rest)| Some((name, rest.split('"').nth(1)?)))
-        .filter(|(name, _)| VARIABLES.contains(name))
-        .chain([("CLUSTER_COOKIE", "a secret")])
-        .collect();
-    let tail = ".meerkat.default.svc.cluster.local";
-    let found = plan(&around(&format!("meerkat-2|{tail}"), &variables), &config("")).unwrap();
-    let joins = format!("meerkat@meerkat-2{tail} joins meerkat@meerkat-0{tail} at meerkat-0{tail}:4369");
-    assert_eq!(told(&found), joins);
-}

@@ -125,7 +125,7 @@ fn offline_commands_do_not_change_the_cluster_of_a_starting_server() {
         let said = offline(words).refused();
         assert!(said.contains("a server is starting or running"), "{said}");
     }
-    server.signal("KILL");
+    server.signal("-KILL");
     server.wait();
     assert!(offline(&["db", "forgetCluster"]).done().contains("Deleted"));
 }

@@ -153,7 +153,12 @@ async fn a_read_only_database_takes_nothing_and_recovers() {
     }
     server.execute("postgres", "ALTER SYSTEM RESET ALL").await;
     server.execute("postgres", "SELECT pg_reload_conf()").await;
-    tokio::time::sleep(Duration::from_secs(1)).await;
+    let recovered = async {
+        while store.health().await.is_err() {
+            tokio::time::sleep(Duration::from_millis(50)).await;
+        }
+    };
+    tokio::time::timeout(Duration::from_secs(30), recovered).await.expect("it finds the primary writable");
     save(&store, &[romeo], "after").await.expect("saves");
     create(&store, "juliet@example.com").await.expect("creates");
     assert_eq!(waiting(&store, romeo).await.keys().collect::<Vec<_>>(), ["after", "before"]);
