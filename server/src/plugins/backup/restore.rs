@@ -14,6 +14,8 @@ const DATABASE_FILES: [&str; 4] = ["", "-wal", "-journal", "-shm"];
 const REPLACED: &str = ".replaced";
 /// A restored database may contain revoked tokens, which the old key would make valid again.
 const TOKEN_KEY: &str = "fast.key";
+/// In the TLS directory. It decrypts private keys in the database, so it is replaced together with that.
+const SEAL_KEY: &str = "seal.key";
 
 pub enum Source<'a> {
     Folder(&'a Path),
@@ -96,6 +98,7 @@ impl Target<'_> {
         give_to_owner_of(self.data_dir, &copy.path)?;
         if self.replace {
             self.set_database_aside()?;
+            self.replace_seal_key(&folder.join(TLS).join(SEAL_KEY))?;
         }
         copying::rename(&copy.path, &self.database)?;
         Ok(Contents { accounts, bytes, uploads, cold, tls })
@@ -129,6 +132,19 @@ impl Target<'_> {
             give_to_owner_of(self.data_dir, to)?;
         }
         Ok(copied)
+    }
+
+    fn replace_seal_key(&self, from: &Path) -> Result<(), CopyError> {
+        let to = self.data_dir.join(TLS).join(SEAL_KEY);
+        if !from.exists() || std::fs::read(from).ok() == std::fs::read(&to).ok() {
+            return Ok(());
+        }
+        if to.exists() {
+            copying::rename(&to, &suffixed(&to, REPLACED))?;
+        }
+        copying::copy_file(from, &to, Transfer::Copy)?;
+        sync_folders(&self.data_dir.join(TLS))?;
+        give_to_owner_of(self.data_dir, &to)
     }
 
     /// Keeps one generation, because a container has no shell with which to delete older ones.
