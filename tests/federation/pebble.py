@@ -18,11 +18,13 @@ PROGRAM = Path(os.environ["MEERKAT_TESTS_PEBBLE"]) / "pebble"
 
 
 class Pebble:
-    def __init__(self, blocked=(), bad_nonces=5, lifetime=90 * 86400):
+    def __init__(self, blocked=(), bad_nonces=5, lifetime=90 * 86400, reuses_authorizations=True):
         self.name, self.address = lab.new_host("pebble")
         self.folder, self.directory = lab.FOLDER / self.name, f"https://{self.name}/dir"
         self.folder.mkdir()
-        self.root, self._bad_nonces, pem = self.folder / "root.pem", bad_nonces, str(lab.certificate(self.name))
+        self.root, pem = self.folder / "root.pem", str(lab.certificate(self.name))
+        self._environment = {"PEBBLE_VA_NOSLEEP": "1", "PEBBLE_WFE_NONCEREJECT": str(bad_nonces),
+                             "PEBBLE_AUTHZREUSE": "50" if reuses_authorizations else "0"}
         (self.folder / "pebble.json").write_text(json.dumps({"pebble": {
             "listenAddress": f"{self.address}:443", "managementListenAddress": f"{self.address}:15000",
             "certificate": pem, "privateKey": pem, "httpPort": 80, "tlsPort": 443, "domainBlocklist": blocked,
@@ -30,9 +32,8 @@ class Pebble:
         }}))
 
     async def start(self):
-        settings = {"PEBBLE_VA_NOSLEEP": "1", "PEBBLE_WFE_NONCEREJECT": str(self._bad_nonces)}
         command = [PROGRAM, "-strict", "-config", "pebble.json", "-dnsserver", "127.0.0.1:53"]
-        self.process = lab.spawn(command, self.folder / "log", env=os.environ | settings)
+        self.process = lab.spawn(command, self.folder / "log", env=os.environ | self._environment)
         for port in (443, 15000):
             await lab.listens(self.address, port, lambda: self.process.poll() and self.log())
         self.root.write_bytes(await self.manage("roots/0"))
@@ -131,15 +132,17 @@ class DnsHook:
         name, address = lab.new_host("hook")
         self.url, self.requests, self.is_open = f"http://lego:p%40ss@{name}:8053", [], threading.Event()
         self.is_open.set()
+        self.refused = None
         hook = self
 
         class Handler(http.server.BaseHTTPRequestHandler):
             def do_POST(self):
                 record = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
                 is_authorized = self.headers["Authorization"] == f"Basic {base64.b64encode(b'lego:p@ss').decode()}"
-                if is_authorized:
+                status = 401 if not is_authorized else 502 if record["fqdn"] == hook.refused else 200
+                if status == 200:
                     hook.handle(self.path, record["fqdn"], record["value"])
-                self.send_response(200 if is_authorized else 401)
+                self.send_response(status)
                 self.send_header("Content-Length", "0")
                 self.end_headers()
 

@@ -23,7 +23,6 @@ const PROPAGATION_TIMEOUT: Duration = Duration::from_secs(120);
 /// The wait for propagation if this server cannot query DNS.
 const BLIND_WAIT: Duration = Duration::from_secs(20);
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
-const MAX_ALIASES: usize = 8;
 
 pub struct DnsHook<'a> {
     pub url: &'a Secret,
@@ -39,14 +38,7 @@ pub struct TextRecord {
 impl DnsHook<'_> {
     /// Follows CNAME records as the CA does, so that the challenge can be delegated to another zone.
     pub async fn record(&self, domain: &str, value: String) -> TextRecord {
-        let mut name = format!("_acme-challenge.{domain}");
-        for _ in 0..MAX_ALIASES {
-            match self.zone.alias(&name).await {
-                Ok(Some(target)) => name = target,
-                _ => break,
-            }
-        }
-        TextRecord { name, value }
+        TextRecord { name: self.zone.canonical_name(&format!("_acme-challenge.{domain}")).await, value }
     }
 
     pub async fn present(&self, record: &TextRecord) -> Result<(), HttpError> {

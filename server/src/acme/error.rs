@@ -78,7 +78,7 @@ impl fmt::Display for AcmeError {
             }
             AcmeError::WrongSealKey => f.write_str(
                 "the private key was sealed with another tls.seal_key: restore that setting, or replace the key with \
-                 `meerkatctl certificate renew`",
+                 `meerkatctl certificate renew DOMAIN --new-key`",
             ),
             AcmeError::Unresolved(name) => write!(f, "{name} has no A or AAAA record"),
             AcmeError::Rejected(names) => {

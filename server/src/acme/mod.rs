@@ -27,6 +27,7 @@ use tokio::sync::Notify;
 use tokio::time::{sleep, timeout};
 
 pub use error::AcmeError;
+pub use record::Request;
 pub use seal_keys::SealKeys;
 pub use status::{OrderStatus, Phase};
 pub use transport::terms_of_service;
@@ -114,12 +115,16 @@ impl Acme {
     }
 
     /// Orders a certificate now, regardless of the schedule, and waits for the result.
-    pub async fn renew(&self, domain: &str) -> Result<OrderStatus, AcmeError> {
+    pub async fn renew(&self, domain: &str, request: Request) -> Result<OrderStatus, AcmeError> {
         let config = self.config.load_full();
         let wanted = self.wanted(&config).into_iter().find(|wanted| wanted.domain == domain);
         let wanted = wanted.ok_or_else(|| AcmeError::NotManaged(domain.to_owned()))?;
-        self.seal_keys.current(&config)?;
-        let request = self.records().request_order(domain).await?;
+        let (seal_key, record) =
+            (self.seal_keys.current(&config)?, self.records().certificate(domain).await?);
+        if request != Request::NewKey && !self.seal_keys.can_recover(&record, &config) {
+            record.private_key(&seal_key)?;
+        }
+        let request = self.records().request_order(domain, request).await?;
         self.wake.notify_one();
         let finished = async {
             loop {
@@ -149,10 +154,10 @@ impl Acme {
         };
         let mut pause = ASK_EVERY;
         for (wanted, record) in &all {
-            let settings = wanted.fingerprint(&config.tls.acme);
+            let settings = wanted.fingerprint(&config.tls.acme, &seal_key);
             let is_new = self.compared.lock().get(&wanted.domain) != Some(&settings);
             let is_locked_out = record.private_key(&seal_key).is_err();
-            if is_locked_out && !record.is_requested() && !self.seal_keys.can_recover(record) {
+            if is_locked_out && !self.seal_keys.can_recover(record, &config) {
                 if is_new {
                     tracing::error!(domain = wanted.domain, error = %AcmeError::WrongSealKey, "failed to load an ACME certificate");
                     self.compared.lock().insert(wanted.domain.clone(), settings);

@@ -3,7 +3,7 @@
 use hyper::Uri;
 use sha2::{Digest, Sha256};
 
-use crate::config::{self, Config, Domain, MUC_LIGHT_LABEL, PUBSUB_LABEL};
+use crate::config::{self, Config, Domain, MUC_LIGHT_LABEL, PUBSUB_LABEL, Secret};
 use crate::tls::{ascii, is_public_name};
 
 /// Let's Encrypt's smallest limit, that of its short-lived profile.
@@ -27,8 +27,9 @@ impl Wanted {
     }
 
     /// Changes whenever an order could have another result.
-    pub fn fingerprint(&self, settings: &config::Acme) -> String {
-        let hook = settings.dns_hook.as_ref().map(ToString::to_string);
+    pub fn fingerprint(&self, settings: &config::Acme, seal_key: &Secret) -> String {
+        // The result is stored, so the seal key keeps the hook's password from being guessed.
+        let hook = settings.dns_hook.as_ref().map(|hook| (hook.reveal(), seal_key.reveal()));
         let inputs = (
             settings.directory.as_str(),
             &settings.profile,

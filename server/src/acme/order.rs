@@ -81,12 +81,52 @@ fn blame(error: AcmeError, names: &[String]) -> AcmeError {
     });
     let mut rejected: BTreeMap<_, _> = subproblems.collect();
     // With a single bad name, Boulder and Pebble name it only in the description.
-    if rejected.is_empty() && matches!(error.problem_type(), Some("rejectedIdentifier" | "caa")) {
-        let detail = problem.detail.as_deref().unwrap_or_default();
+    let detail = problem.detail.as_deref().unwrap_or_default();
+    let is_about_a_name = match error.problem_type() {
+        Some("rejectedIdentifier" | "caa") => true,
+        Some("rateLimited") => detail.contains("failed authorizations"),
+        _ => false,
+    };
+    if rejected.is_empty() && is_about_a_name {
         let words = || detail.split(|char: char| !char.is_ascii_alphanumeric() && !matches!(char, '.' | '-'));
         let named =
             names.iter().filter(|name| words().any(|word| word.trim_end_matches('.') == name.as_str()));
         rejected.extend(named.map(|name| (name.clone(), describe(problem.r#type.as_deref(), Some(detail)))));
     }
     if rejected.is_empty() { error } else { AcmeError::Rejected(rejected) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn blamed(kind: &str, detail: &str) -> Option<Vec<String>> {
+        let problem =
+            serde_json::json!({ "type": format!("urn:ietf:params:acme:error:{kind}"), "detail": detail });
+        let names = ["example.org".to_owned(), "pubsub.example.org".to_owned()];
+        match blame(AcmeError::Refused(serde_json::from_value(problem).unwrap()), &names) {
+            AcmeError::Rejected(rejected) => Some(rejected.into_keys().collect()),
+            _ => None,
+        }
+    }
+
+    #[test]
+    fn only_a_refusal_of_a_name_is_blamed_on_it() {
+        let service = Some(vec!["pubsub.example.org".to_owned()]);
+        assert_eq!(
+            blamed("rejectedIdentifier", "Cannot issue for \"pubsub.example.org\": forbidden"),
+            service
+        );
+        assert_eq!(
+            blamed(
+                "rateLimited",
+                "too many failed authorizations (5) for \"pubsub.example.org\" in the last 1h"
+            ),
+            service
+        );
+        assert_eq!(
+            blamed("rateLimited", "too many certificates (50) already issued for \"example.org\""),
+            None
+        );
+    }
 }

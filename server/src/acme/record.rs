@@ -27,6 +27,8 @@ const CHALLENGES: &str = "challenge";
 pub struct Record {
     /// PEM. It is kept across renewals, so `TLSA 3 1 1` records stay valid.
     pub key: Option<Sealed>,
+    /// Replaces `key` with the next certificate.
+    pub next_key: Option<Sealed>,
     /// PEM, with the names and the validity of its first certificate.
     pub chain: Option<String>,
     pub names: Vec<String>,
@@ -53,9 +55,28 @@ pub struct Record {
     /// Consecutive failed orders, and the last error.
     pub failures: u32,
     pub error: Option<String>,
-    /// Counts `certificate renew`. This is the only field that a node without the lease changes.
-    pub requests: u64,
+    /// The only field that a node without the lease changes.
+    pub requested: Requests,
+    /// The number of the last request that was taken on.
     pub accepted_requests: u64,
+}
+
+/// What `certificate renew` asks for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Request {
+    /// End the pauses, and order only if the certificate is due or gains a name.
+    IfNeeded,
+    Renewal,
+    NewKey,
+}
+
+/// Requests are numbered. Each field has the number of the last one that asked for at least so much.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct Requests {
+    pub last: u64,
+    renewal: u64,
+    new_key: u64,
 }
 
 /// Why a service's name is not in the certificate.
@@ -88,8 +109,11 @@ pub struct StoredAccount {
 }
 
 impl Record {
-    pub fn is_requested(&self) -> bool {
-        self.requests > self.accepted_requests
+    /// The strongest request that is still open.
+    pub fn request(&self) -> Option<Request> {
+        let Requests { last, renewal, new_key } = self.requested;
+        let all = [(new_key, Request::NewKey), (renewal, Request::Renewal), (last, Request::IfNeeded)];
+        all.into_iter().find(|(number, _)| *number > self.accepted_requests).map(|(_, request)| request)
     }
 
     pub fn next_order(&self) -> Millis {
@@ -98,16 +122,24 @@ impl Record {
 
     pub fn next_step(&self) -> Millis {
         match &self.chain {
-            _ if self.is_requested() => 0,
+            _ if self.request().is_some() => 0,
             Some(_) => self.next_order().min(self.check_at.max(self.retry_at)),
             None => self.retry_at,
         }
     }
 
+    /// The key of the current certificate.
     pub fn private_key(&self, seal_key: &Secret) -> Result<Option<String>, AcmeError> {
-        let open = |key: &Sealed| key.open(seal_key).and_then(|pem| String::from_utf8(pem).ok());
-        self.key.as_ref().map(|key| open(key).ok_or(AcmeError::WrongSealKey)).transpose()
+        self.key.as_ref().map(|key| unseal(key, seal_key)).transpose()
     }
+
+    pub fn key_to_certify(&self, seal_key: &Secret) -> Result<String, AcmeError> {
+        unseal(self.next_key.as_ref().or(self.key.as_ref()).ok_or(AcmeError::WrongSealKey)?, seal_key)
+    }
+}
+
+fn unseal(key: &Sealed, seal_key: &Secret) -> Result<String, AcmeError> {
+    key.open(seal_key).and_then(|pem| String::from_utf8(pem).ok()).ok_or(AcmeError::WrongSealKey)
 }
 
 #[derive(Clone, Copy)]
@@ -128,18 +160,24 @@ impl<'a> Records<'a> {
     /// Takes over the requests that have arrived since the record was read.
     pub async fn save(self, domain: &str, record: &mut Record) -> Result<(), StoreError> {
         let merge = |stored: &mut Option<Record>| {
-            record.requests = stored.as_ref().map_or(0, |stored| stored.requests);
+            record.requested = stored.as_ref().map(|stored| stored.requested).unwrap_or_default();
             *stored = Some(record.clone());
         };
         self.created(CERTIFICATES).await?.update(domain, merge).await
     }
 
     /// Returns the number of the request.
-    pub async fn request_order(self, domain: &str) -> Result<u64, StoreError> {
+    pub async fn request_order(self, domain: &str, request: Request) -> Result<u64, StoreError> {
         let count = |stored: &mut Option<Record>| {
-            let record = stored.get_or_insert_default();
-            record.requests += 1;
-            record.requests
+            let requests = &mut stored.get_or_insert_default().requested;
+            requests.last += 1;
+            if request >= Request::Renewal {
+                requests.renewal = requests.last;
+            }
+            if request == Request::NewKey {
+                requests.new_key = requests.last;
+            }
+            requests.last
         };
         self.created(CERTIFICATES).await?.update(domain, count).await
     }

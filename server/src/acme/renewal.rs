@@ -1,5 +1,6 @@
 //! One step for one domain, under the lease: decide whether to order, order, and schedule the next step.
 
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 use instant_acme::CertificateIdentifier;
@@ -9,7 +10,7 @@ use sha2::{Digest, Sha256};
 use super::challenge::Solver;
 use super::dns_hook::DnsHook;
 use super::names::Wanted;
-use super::record::{Omission, OpenOrder, OrderRequest, Record};
+use super::record::{Omission, OpenOrder, OrderRequest, Record, Request};
 use super::transport::Transport;
 use super::{Acme, AcmeError, account, order, schedule};
 use crate::config::{self, Config, Secret};
@@ -33,7 +34,7 @@ impl Renewal<'_> {
         // Another node may have done the work before this one got the lease.
         let mut record = self.acme.records().certificate(&self.wanted.domain).await?;
         if record.private_key(self.seal_key).is_err() {
-            if !record.is_requested() && !self.acme.seal_keys.can_recover(&record) {
+            if !self.acme.seal_keys.can_recover(&record, self.config) {
                 return Ok(());
             }
             self.recover_key(&mut record);
@@ -48,15 +49,15 @@ impl Renewal<'_> {
             record.failures += 1;
             record.error = Some(AcmeError::Interrupted.to_string());
         }
-        let is_requested = record.is_requested();
-        record.accepted_requests = record.requests;
-        if is_requested {
+        let request = record.request();
+        record.accepted_requests = record.requested.last;
+        if request.is_some() {
             record.omitted.clear();
         }
         let mut retry_after = 0;
         let result = match Transport::new(self.settings()) {
             Ok(transport) => {
-                let result = Box::pin(self.attempt(&mut record, &transport, is_requested)).await;
+                let result = Box::pin(self.attempt(&mut record, &transport, request)).await;
                 retry_after = transport.retry_after();
                 result
             }
@@ -70,8 +71,9 @@ impl Renewal<'_> {
         self.save(&mut record).await?;
         if is_issued {
             // A complete certificate also answers the requests that arrived during its order.
-            if record.is_requested() && !record.omitted.keys().any(|name| self.wanted.is_expected(name)) {
-                record.accepted_requests = record.requests;
+            let is_complete = !record.omitted.keys().any(|name| self.wanted.is_expected(name));
+            if is_complete && record.request().is_some_and(|request| request != Request::NewKey) {
+                record.accepted_requests = record.requested.last;
                 self.save(&mut record).await?;
             }
             self.acme.announce().await;
@@ -83,6 +85,7 @@ impl Renewal<'_> {
     fn recover_key(&self, record: &mut Record) {
         let key = self.acme.seal_keys.open_with_generated(record);
         record.key = key.and_then(|key| account::seal(key.as_bytes(), self.seal_key).ok());
+        record.next_key = None;
         if record.key.is_none() {
             tracing::warn!(
                 domain = self.wanted.domain,
@@ -111,8 +114,11 @@ impl Renewal<'_> {
         &self,
         record: &mut Record,
         transport: &Transport,
-        is_requested: bool,
+        request: Option<Request>,
     ) -> Result<bool, AcmeError> {
+        if request == Some(Request::NewKey) {
+            self.prepare_new_key(record)?;
+        }
         let now = self.acme.now();
         if record.chain.is_some() && record.renew_at > now && record.renewal_info_at <= now {
             self.update_renewal_time(record, transport).await;
@@ -120,11 +126,13 @@ impl Renewal<'_> {
         record.check_at =
             (now + schedule::CHECK_PAUSE).min(record.renewal_info_at.max(now + schedule::MINUTE));
         record.issued.retain(|time| time + schedule::WEEK > now);
-        let is_due = is_requested || record.chain.is_none() || record.renew_at <= now;
-        let mut names = self.select_names(record, is_requested).await?;
+        let is_forced = request >= Some(Request::Renewal) || record.next_key.is_some();
+        let is_due = is_forced || record.chain.is_none() || record.renew_at <= now;
+        let may_add_names = request.is_some() || record.issued.len() < schedule::MAX_ISSUED_PER_WEEK;
+        let mut names = self.select_names(record, request.is_some()).await?;
         loop {
             let adds_a_name = names.iter().any(|name| !record.names.contains(name));
-            if !(is_due || adds_a_name && record.issued.len() < schedule::MAX_ISSUED_PER_WEEK) {
+            if !(is_due || adds_a_name && may_add_names) {
                 (record.failures, record.error) = (0, None);
                 return Ok(false);
             }
@@ -139,6 +147,9 @@ impl Renewal<'_> {
                     if !rejected.contains_key(&self.wanted.required)
                         && names.iter().any(|name| rejected.contains_key(name)) =>
                 {
+                    if self.should_keep_any(record, &rejected).await {
+                        return Err(AcmeError::Rejected(rejected));
+                    }
                     names.retain(|name| !rejected.contains_key(name));
                     for (name, reason) in rejected {
                         tracing::warn!(
@@ -154,6 +165,31 @@ impl Renewal<'_> {
                 Err(error) => return Err(error),
             }
         }
+    }
+
+    /// A name that works today is not given up for an error that may be transient, while there is time for another attempt.
+    async fn should_keep_any(&self, record: &Record, rejected: &BTreeMap<String, String>) -> bool {
+        let next_attempt = self.acme.now() + schedule::retry_pause(record.failures + 1);
+        if record.chain.is_none()
+            || next_attempt >= schedule::last_chance(&(record.not_before..record.not_after))
+        {
+            return false;
+        }
+        let zone = Zone::new(self.config);
+        for name in rejected.keys().filter(|name| record.names.contains(name)) {
+            // Deleting the address record retires a name.
+            if self.settings().dns_hook.is_some() || !is_absent(&zone, name).await {
+                return true;
+            }
+        }
+        false
+    }
+
+    /// The current certificate stays in use until one for the new key is issued.
+    fn prepare_new_key(&self, record: &mut Record) -> Result<(), AcmeError> {
+        let key = KeyPair::generate()?.serialize_pem();
+        (record.next_key, record.order) = (Some(account::seal(key.as_bytes(), self.seal_key)?), None);
+        Ok(())
     }
 
     /// The domain, and the services that can be validated as far as DNS shows.
@@ -192,18 +228,18 @@ impl Renewal<'_> {
         transport: &Transport,
         names: &[String],
     ) -> Result<(), AcmeError> {
-        let key = match record.private_key(self.seal_key)? {
-            Some(key) => key,
-            None => {
-                let key = KeyPair::generate()?.serialize_pem();
-                record.key = Some(account::seal(key.as_bytes(), self.seal_key)?);
-                key
-            }
-        };
-        let mut resumptions = 0;
-        let chain = loop {
+        // Before the first certificate, a key that was sealed with another secret is worth nothing.
+        if record.key.is_none() && record.key_to_certify(self.seal_key).is_err() {
+            self.prepare_new_key(record)?;
+        }
+        let (mut resumptions, mut has_replaced_key) = (0, false);
+        loop {
+            let key = record.key_to_certify(self.seal_key)?;
             let error = match Box::pin(self.order(record, transport, names, &key)).await {
-                Ok(chain) => break chain,
+                Ok(chain) => {
+                    record.order = None;
+                    return self.accept(record, chain, &key);
+                }
                 Err(error) => error,
             };
             resumptions += 1;
@@ -212,11 +248,20 @@ impl Renewal<'_> {
                 Some("accountDoesNotExist") if resumptions < MAX_RESUMPTIONS => {
                     self.acme.records().set_account(self.settings().directory.as_str(), None).await?;
                 }
+                // Let's Encrypt refuses a key for good after a revocation for key compromise.
+                Some("badCSR" | "badPublicKey") if record.next_key.is_none() => {
+                    tracing::warn!(domain = self.wanted.domain, %error, "the CA refuses the private key; trying a new one");
+                    self.prepare_new_key(record)?;
+                    has_replaced_key = true;
+                }
+                // The key was not the cause.
+                Some("badCSR" | "badPublicKey") if has_replaced_key => {
+                    (record.next_key, record.order) = (None, None);
+                    return Err(error);
+                }
                 _ => return Err(error),
             }
-        };
-        record.order = None;
-        self.accept(record, chain, &key)
+        }
     }
 
     async fn order(
@@ -261,6 +306,7 @@ impl Renewal<'_> {
         }
         tracing::info!(domain, names = status.names.join(" "), "obtained a certificate by ACME");
         record.chain = Some(chain);
+        record.key = record.next_key.take().or(record.key.take());
         record.names = status.names;
         (record.not_before, record.not_after) = (validity.start, validity.end);
         record.directory = self.settings().directory.to_string();

@@ -46,6 +46,11 @@ pub fn suggested_renewal(validity: &Range<Millis>, window: &Range<Millis>, sprea
     time.min(validity.start + lifetime(validity) * 3 / 4)
 }
 
+/// In the last sixth of the lifetime, a renewal leaves out the services that fail.
+pub fn last_chance(validity: &Range<Millis>) -> Millis {
+    validity.start + lifetime(validity) * 5 / 6
+}
+
 /// The pause between two queries for renewal information, given the CA's Retry-After (RFC 9773 section 4.3.2).
 pub fn renewal_info_pause(validity: &Range<Millis>, retry_after: Option<Millis>) -> Millis {
     retry_after.unwrap_or(6 * HOUR).min(DAY).min(lifetime(validity) / 10).max(MINUTE)

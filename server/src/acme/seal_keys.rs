@@ -5,7 +5,7 @@ use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 
 use super::AcmeError;
-use super::record::Record;
+use super::record::{Record, Request};
 use crate::config::{Config, Secret};
 use crate::key_file;
 
@@ -38,10 +38,12 @@ impl SealKeys {
         record.private_key(&generated).ok().flatten()
     }
 
-    /// Whether this node may repair a record that it cannot open. A single server may replace the private key. In a cluster
-    /// the other nodes may still use it, so the operator decides.
-    pub(super) fn can_recover(&self, record: &Record) -> bool {
-        !self.is_cluster || self.open_with_generated(record).is_some()
+    /// Whether this node may repair a record that it cannot open. A generated seal key that is lost cannot be restored, so the
+    /// private key is replaced. A configured one may have a typo, or differ from that of other nodes, so the operator decides.
+    pub(super) fn can_recover(&self, record: &Record, config: &Config) -> bool {
+        config.tls.seal_key.is_none()
+            || record.request() == Some(Request::NewKey)
+            || self.open_with_generated(record).is_some()
     }
 
     fn file(&self) -> PathBuf {

@@ -9,10 +9,11 @@ use std::time::Duration;
 use axum::body::{Body, to_bytes};
 use bytes::Bytes;
 use hyper::header::RETRY_AFTER;
-use hyper::{Request, StatusCode};
-use instant_acme::{BodyWrapper, BytesResponse, Error};
+use hyper::{Method, Request, StatusCode};
+use instant_acme::{BodyWrapper, BytesResponse, Error, Problem};
 
 use super::AcmeError;
+use super::error::describe;
 use crate::config;
 use crate::http_client::HttpClient;
 use crate::storage::Millis;
@@ -42,6 +43,7 @@ impl Transport {
         let body =
             to_bytes(Body::new(body), MAX_BODY_BYTES).await.map_err(|error| Error::Other(error.into()))?;
         let host = head.uri.host().unwrap_or_default().to_owned();
+        let is_post = head.method == Method::POST;
         let mut request = Request::builder().method(head.method).uri(head.uri);
         for (name, value) in &head.headers {
             request = request.header(name, value);
@@ -54,7 +56,18 @@ impl Transport {
                 parts.headers.get(RETRY_AFTER).and_then(|value| value.to_str().ok()?.trim().parse().ok());
             self.retry_after.store(seconds.unwrap_or(0), Ordering::Relaxed);
         }
-        Ok(BytesResponse { parts, body: Box::new(body.map_err(failed)?) })
+        let body = body.map_err(failed)?;
+        // The library reads a problem document only in the response to a POST, and reports anything else as bad JSON.
+        let problem = serde_json::from_slice::<Problem>(&body).ok();
+        if parts.status.as_u16() >= 400 && !(is_post && problem.is_some()) {
+            let detail = problem.map(|problem| {
+                format!(": {}", describe(problem.r#type.as_deref(), problem.detail.as_deref()))
+            });
+            return Err(Error::Other(
+                format!("{host}: {}{}", parts.status, detail.unwrap_or_default()).into(),
+            ));
+        }
+        Ok(BytesResponse { parts, body: Box::new(body) })
     }
 }
 

@@ -8,7 +8,7 @@ use super::connection::Output;
 use super::domain::Named;
 use super::protocol::{Code, Refusal};
 use super::{Admin, Answer, done, listed};
-use crate::acme::{AcmeError, OrderStatus};
+use crate::acme::{AcmeError, OrderStatus, Request};
 use crate::tls::Source;
 
 #[derive(Serialize, Deserialize, clap::Subcommand)]
@@ -18,7 +18,22 @@ pub enum CertificateCommand {
     /// List the certificates in use, and the state of ACME orders
     List {},
     /// Order a domain's certificate by ACME now, and wait for the result
-    Renew(Named),
+    Renew(Renew),
+}
+
+#[derive(Serialize, Deserialize, clap::Args)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct Renew {
+    /// The domain
+    pub domain: String,
+    /// Order only if the certificate is missing, is due, or gains a name
+    #[arg(long)]
+    #[serde(default)]
+    pub if_needed: bool,
+    /// Replace the private key too
+    #[arg(long, conflicts_with = "if_needed")]
+    #[serde(default)]
+    pub new_key: bool,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -42,7 +57,14 @@ impl CertificateCommand {
     pub(super) async fn run(self, admin: &Admin, output: &mut Output) -> Answer {
         match self {
             CertificateCommand::List {} => list(admin, output).await,
-            CertificateCommand::Renew(named) => renew(admin, &named.parse()?).await,
+            CertificateCommand::Renew(Renew { domain, if_needed, new_key }) => {
+                let request = match (new_key, if_needed) {
+                    (true, _) => Request::NewKey,
+                    (false, true) => Request::IfNeeded,
+                    (false, false) => Request::Renewal,
+                };
+                renew(admin, &Named { domain }.parse()?, request).await
+            }
         }
     }
 }
@@ -65,8 +87,8 @@ async fn list(admin: &Admin, output: &mut Output) -> Answer {
     listed()
 }
 
-async fn renew(admin: &Admin, domain: &str) -> Answer {
-    let status = admin.node.acme.renew(domain).await.map_err(|error| match error {
+async fn renew(admin: &Admin, domain: &str, request: Request) -> Answer {
+    let status = admin.node.acme.renew(domain, request).await.map_err(|error| match error {
         AcmeError::NotManaged(_) => Refusal::new(Code::NotFound, error.to_string()),
         _ => Refusal::new(Code::Unavailable, error.to_string()),
     })?;

@@ -15,6 +15,7 @@ use crate::config::Config;
 
 /// The name servers of one zone that are queried.
 const MAX_SERVERS: usize = 4;
+const MAX_ALIASES: usize = 8;
 
 pub struct Zone {
     /// `general.name_servers`. They may have their own view of the zone, so no other server is queried.
@@ -27,6 +28,7 @@ impl Zone {
     }
 
     pub async fn addresses(&self, host: &str) -> Result<Vec<IpAddr>, DnsError> {
+        let host = &self.canonical_name(host).await;
         let (four, six) =
             tokio::join!(self.records(host, RecordType::A), self.records(host, RecordType::AAAA));
         let found: Vec<_> =
@@ -41,12 +43,18 @@ impl Zone {
         Ok(self.records(name, RecordType::SRV).await?.iter().filter_map(as_srv).collect())
     }
 
-    /// The target of the name's CNAME record.
-    pub async fn alias(&self, name: &str) -> Result<Option<String>, DnsError> {
-        Ok(self.records(name, RecordType::CNAME).await?.iter().find_map(|record| {
-            let RData::CNAME(target) = record else { return None };
-            Some(target.to_ascii().trim_end_matches('.').to_ascii_lowercase())
-        }))
+    /// Follows CNAME records. The zone's own servers would refuse to follow one into another zone.
+    pub async fn canonical_name(&self, name: &str) -> String {
+        let mut name = name.to_owned();
+        for _ in 0..MAX_ALIASES {
+            match self.records(&name, RecordType::CNAME).await.as_deref() {
+                Ok([RData::CNAME(target), ..]) => {
+                    name = target.to_ascii().trim_end_matches('.').to_ascii_lowercase()
+                }
+                _ => break,
+            }
+        }
+        name
     }
 
     /// Whether every name server has this TXT record.

@@ -16,6 +16,11 @@ pub async fn examine(config: &Config, node: Option<&Node>) -> Vec<Finding> {
         return vec![Finding::warning(CHECK, seen, "start the server, and run doctor again")];
     };
     match node.acme.status().await {
+        Ok(all) if all.is_empty() => vec![Finding::warning(
+            CHECK,
+            "it is enabled, but every domain has a certificate from the operator, or is not public",
+            "remove the domain's entry from [[tls.certificates]] to use ACME, or disable tls.acme",
+        )],
         Ok(all) => all.iter().flat_map(findings).collect(),
         Err(error) => vec![Finding::failed(
             CHECK,

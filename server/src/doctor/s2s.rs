@@ -51,7 +51,7 @@ pub async fn examine(config: &Config, listening: &Listening) -> Vec<Finding> {
                 Ok(Err(distrust)) => Finding::warning(
                     check,
                     format!("{host}: most servers will refuse it, since its certificate {distrust}"),
-                    "give it one of a public authority, with the chain, in tls.certificates",
+                    "use a certificate from a public CA, with its chain (docs/tls.md)",
                 ),
                 Err(error) => {
                     Finding::failed(check, format!("{host}: {error}"), "look at the log and at listen.s2s")

@@ -57,17 +57,24 @@ pub fn render(options: &Options, admin: &BareJid, host: Option<&str>, has_local_
     text
 }
 
-/// The file gets its directory's owner and group, so that the server can read it whichever user runs setup.
-pub fn write(file: &Path, text: &str, options: &Options) -> io::Result<()> {
+/// The server must be able to read the file, whichever user runs setup, and with whatever umask.
+pub fn write(file: &Path, text: &str, options: &Options, data_dir: &Path) -> io::Result<()> {
     let has_password = options.dns_hook.as_ref().is_some_and(|url| Secret::new(url).to_string() != *url);
     let mode = if has_password { 0o640 } else { 0o644 };
     let directory = file.parent().unwrap_or(Path::new("."));
-    fs::create_dir_all(directory)?;
+    if !directory.exists() {
+        fs::create_dir_all(directory)?;
+        fs::set_permissions(
+            directory,
+            Permissions::from_mode(if directory == data_dir { 0o700 } else { 0o755 }),
+        )?;
+    }
     atomic_file::write(file, text.as_bytes(), mode)?;
     fs::set_permissions(file, Permissions::from_mode(mode))?;
     if rustix::process::geteuid().is_root() {
         let owner = fs::metadata(directory)?;
-        lchown(file, Some(owner.uid()), Some(owner.gid()))?;
+        let servers_group = fs::metadata(data_dir).map_or(owner.gid(), |data| data.gid());
+        lchown(file, Some(owner.uid()), Some(servers_group))?;
     }
     Ok(())
 }

@@ -40,6 +40,8 @@ pub enum SetupError {
     NeedsTerms(String),
     TermsDeclined,
     Start(String),
+    /// The server has started without the domain of this file.
+    NotServed(PathBuf),
     /// The records that are missing or wrong, a line each.
     DnsTimeout(Vec<String>),
     CertificateTimeout(String),
@@ -50,9 +52,11 @@ impl fmt::Display for SetupError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         const AGAIN: &str = "The server keeps running, and orders its certificate by itself. Run this command again to continue.";
         match self {
-            SetupError::NotPublic(name) => write!(f, "{name:?} is not a public domain name, as example.org"),
+            SetupError::NotPublic(name) => {
+                write!(f, "{name:?} is not a public domain name, such as example.org")
+            }
             SetupError::BadAdmin(name) => {
-                write!(f, "--admin: {name:?} is not a user name of this domain, as juliet")
+                write!(f, "--admin: {name:?} is not a user name of this domain, such as juliet")
             }
             SetupError::Configuration(problems) => problems.fmt(f),
             SetupError::Overridden(key) => write!(
@@ -78,6 +82,17 @@ impl fmt::Display for SetupError {
                 write!(f, "{}: {error}; run this command with sudo", file.display())
             }
             SetupError::File { file, error } => write!(f, "{}: {error}", file.display()),
+            SetupError::NotServed(file) => write!(
+                f,
+                "the server has started, but does not serve the domain: check that it can read {}, and that its environment \
+                 does not set MEERKAT__GENERAL__HOSTS",
+                file.display()
+            ),
+            SetupError::Port { port, error } if error.kind() == io::ErrorKind::PermissionDenied => write!(
+                f,
+                "the server is not permitted to listen on port {port}. Nothing was changed. Give it CAP_NET_BIND_SERVICE, as \
+                 the systemd unit does; or forward port 80 to another port, and name that with --http-port; or use --dns-hook"
+            ),
             SetupError::Port { port, error } => write!(
                 f,
                 "cannot listen on port {port}: {error}. Nothing was changed. Free the port; or forward \

@@ -22,7 +22,7 @@ use crate::database::Place;
 
 #[derive(clap::Args)]
 pub struct Options {
-    /// The domain of the accounts, as example.org in juliet@example.org
+    /// The domain of the accounts: example.org for juliet@example.org
     pub domain: String,
     /// This machine's name, if the domain's own address belongs to a web site [default: the domain]
     #[arg(long, value_name = "NAME")]

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use xmpp_core::BareJid;
 
 use super::{Options, SetupError, config_file};
-use crate::config::{self, Config, Domain};
+use crate::config::{self, Config, Domain, Secret};
 use crate::tls::{ascii, is_public_name};
 
 const DEFAULT_ADMIN: &str = "admin";
@@ -62,7 +62,10 @@ impl Plan {
         }
         let config = config::load(Some(&file), &environment).map_err(SetupError::Configuration)?;
         if !config.general.hosts.contains(&domain) || !config.tls.acme.enabled {
-            return Err(SetupError::OwnFile { file, settings: text });
+            let hook = options.dns_hook.as_deref().filter(|hook| !hook.is_empty());
+            let settings =
+                hook.map_or_else(|| text.clone(), |hook| text.replace(hook, &Secret::new(hook).to_string()));
+            return Err(SetupError::OwnFile { file, settings });
         }
         let plan = Plan::of(domain, admin.clone(), file, None, config);
         let (acme, wanted) = (&plan.config.tls.acme, &generated.tls.acme);
@@ -101,11 +104,15 @@ impl Plan {
         self.host != ascii(&self.domain)
     }
 
-    /// A taken port would stop the restarted server, and with it a container. `own` are the running server's HTTP ports.
-    pub fn check_ports(&self, own: &[u16]) -> Result<(), SetupError> {
+    /// A taken port would stop the restarted server, and with it a container. `own` are the running server's HTTP ports, and
+    /// `pid` is its process.
+    pub fn check_ports(&self, own: &[u16], pid: Option<u32>) -> Result<(), SetupError> {
         let listeners = self.config.listen.http.iter();
         for listener in listeners.filter(|listener| listener.redirect && !own.contains(&listener.port)) {
             let port = listener.port;
+            if pid.is_some_and(|pid| may_bind(pid, port) == Some(false)) {
+                return Err(SetupError::Port { port, error: io::ErrorKind::PermissionDenied.into() });
+            }
             let first = if listener.ip.is_unspecified() { Ipv4Addr::UNSPECIFIED.into() } else { listener.ip };
             TcpListener::bind((first, port)).map_err(|error| SetupError::Port { port, error })?;
             // A web server may listen on IPv6 only. The machine may also have no IPv6.
@@ -121,9 +128,19 @@ impl Plan {
 
     pub fn write(&self, options: &Options) -> Result<(), SetupError> {
         let Some(text) = &self.new_text else { return Ok(()) };
-        config_file::write(&self.file, text, options)
+        config_file::write(&self.file, text, options, &options.place.data_dir(&self.config))
             .map_err(|error| SetupError::File { file: self.file.clone(), error })
     }
+}
+
+/// Setup may run as root, and the server as a user without CAP_NET_BIND_SERVICE (capabilities(7)).
+fn may_bind(pid: u32, port: u16) -> Option<bool> {
+    const NET_BIND_SERVICE: u64 = 1 << 10;
+    let first_unprivileged = std::fs::read_to_string("/proc/sys/net/ipv4/ip_unprivileged_port_start").ok()?;
+    let status = std::fs::read_to_string(format!("/proc/{pid}/status")).ok()?;
+    let capabilities = status.lines().find_map(|line| line.strip_prefix("CapEff:"))?;
+    let has_capability = u64::from_str_radix(capabilities.trim(), 16).ok()? & NET_BIND_SERVICE != 0;
+    Some(has_capability || port >= first_unprivileged.trim().parse().ok()?)
 }
 
 fn public_domain(name: &str) -> Result<Domain, SetupError> {

@@ -1,6 +1,7 @@
 """Certificates by ACME, from Pebble."""
 import asyncio
 import json
+import shutil
 import signal
 
 import lab
@@ -31,6 +32,7 @@ async def acme_orders_once_dns_is_ready_and_leaves_failing_services_out():
     status = await server.data(f"certificate renew {server.domain}")
     assert sorted(status["names"]) == names(server, "", "conference.") and pebble.issued() == 1
     first = await server.shown()
+    await server.ctl(f"certificate renew {server.domain} --if-needed")
     (ok, _), (warning, lack) = await server.findings()
     assert (ok, warning) == ("ok", "warning") and f"lacks pubsub.{server.domain}" in lack and "refused" in lack
     assert await server.metric("meerkat_acme_failures") == 0
@@ -93,8 +95,59 @@ async def acme_follows_a_change_of_the_seal_key():
     assert await (await server.start()).until_shown() == first and pebble.issued() == 1
 
     await server.stop()
-    server.configure('tls.seal_key = "the first one is lost"')
-    assert public_key(await (await server.start()).until_shown()) != public_key(first)
+    server.configure('tls.seal_key = "a key with a typo"')
+    await (await server.start()).until_status(lambda status: "tls.seal_key" in (status["error"] or ""))
+    assert "--new-key" in await server.ctl(f"certificate renew {server.domain}", code=1)
+    server.configure('tls.seal_key = "a key for a future cluster"')
+    await server.ctl("server reload")
+    assert await server.until_shown() == first and pebble.issued() == 1
+
+    server.configure('tls.seal_key = "the previous one is lost"')
+    await server.ctl("server reload")
+    await server.ctl(f"certificate renew {server.domain} --new-key")
+    assert public_key(second := await server.shown()) != public_key(first)
+    await server.ctl(f"certificate renew {server.domain} --new-key")
+    assert public_key(await server.shown()) != public_key(second)
+
+
+@long
+async def acme_certificate_survives_a_restore_over_a_new_installation():
+    pebble = await Pebble().start()
+    server = Ordering(pebble)
+    server.publish(*ALL_NAMES)
+    first = await (await server.start()).until_shown()
+    place = f"{server.folder}/backup --config {server.folder}/meerkat.toml"
+    await server.ctl(f"db backup {place}")
+    await server.stop()
+    shutil.rmtree(server.folder / "data")
+    assert await (await server.start()).until_shown() != first
+    await server.stop(signal.SIGTERM)
+    await server.ctl(f"db restore --replace {place}")
+    assert await (await server.start()).shown() == first and pebble.issued() == 2
+
+
+@long
+async def acme_keeps_a_working_name_through_an_error_of_the_hook():
+    pebble, hook = await Pebble(reuses_authorizations=False).start(), DnsHook()
+    server = Ordering(pebble, f'tls.acme.dns_hook = "{hook.url.replace("p%40ss", "wrong")}"')
+    await (await server.start()).until_status(lambda status: "401" in (status["error"] or ""))
+    server.configure(f'tls.acme.dns_hook = "{hook.url}"')
+    await server.ctl("server reload")
+    first = await server.until_shown()
+
+    hook.refused = f"_acme-challenge.conference.{server.domain}."
+    assert f"conference.{server.domain}" in await server.ctl(f"certificate renew {server.domain}", code=1)
+    assert await server.shown() == first and await server.metric("meerkat_acme_failures") == 1
+    hook.refused = None
+    assert f"conference.{server.domain}" in (await server.data(f"certificate renew {server.domain}"))["names"]
+
+
+@long
+async def acme_reports_the_status_of_a_failing_directory():
+    pebble = await Pebble().start()
+    pebble.directory = f"https://{pebble.name}/no-directory"
+    server = await Ordering(pebble).start()
+    assert "404 Not Found" in await server.ctl(f"certificate renew {server.domain}", code=1)
 
 
 @long

@@ -9,7 +9,8 @@ from servers import meerkats
 async def doctor_recognizes_another_node_behind_a_proxy():
     name, address = lab.new_host("chat")
     asking, answering = await meerkats(2, f'{WEB_CLIENT}general.http_url = "https://{name}"\n'
-                                          f'modules.upload.base_url = "https://{name}"')
+                                          f'modules.upload.base_url = "https://{name}"\n'
+                                          f'storage.disk.path = "{lab.FOLDER / name}-uploads"')
     await nginx(name, address, [answering])
     asking.environment = {"SSL_CERT_FILE": str(lab.CA)}
     await asking.stop()

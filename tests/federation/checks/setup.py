@@ -2,7 +2,9 @@
 import asyncio
 import json
 import os
+import pwd
 import re
+import shutil
 import socket
 import subprocess
 import tomllib
@@ -40,6 +42,10 @@ class Machine:
         return done.stdout + done.stderr * bool(code)
 
 
+def printed_records(output):
+    return re.findall(r"(?m)^  (\S+\. +3600 IN .*)$", output)
+
+
 @long
 async def setup_changes_nothing_unless_it_may():
     machine = Machine(await Pebble().start())
@@ -62,7 +68,26 @@ async def setup_changes_nothing_unless_it_may():
     edited = PACKAGED.read_text() + "# A note of the operator.\n"
     machine.file.write_text(edited)
     assert "[tls.acme]\nenabled = true" in await machine.ctl("setup DOMAIN --accept-terms", 1)
+    assert "hunter2" not in await machine.ctl("setup DOMAIN --dns-hook https://lego:hunter2@hook.example", 1)
     assert machine.file.read_text() == edited
+
+
+@long
+async def setup_considers_the_user_of_the_server():
+    machine = Machine(await Pebble().start())
+    user, program = pwd.getpwnam("nobody"), shutil.copy(BINARY, lab.FOLDER / f"{machine.domain}.bin")
+    os.chown(machine.folder, user.pw_uid, user.pw_gid)
+    lab.spawn([program], machine.log, env=machine.environment, user=user.pw_uid, group=user.pw_gid)
+    await machine.ctl("started")
+    assert "CAP_NET_BIND_SERVICE" in await machine.ctl("setup DOMAIN --accept-terms", 1)
+    assert not machine.file.exists()
+
+    words = f"setup DOMAIN --accept-terms --dns-hook https://lego:hunter2@hook.example --address {machine.address} --timeout 0"
+    assert f"serves {machine.domain}" in (output := await machine.ctl(words, 1))
+    # Like the name server of a zone whose CNAME leads into another, unbound returns the alias without its address.
+    lab.publish(*printed_records(output))
+    assert "All DNS records resolve" in await machine.ctl(words, 1)
+    assert (machine.file.stat().st_gid, machine.file.stat().st_mode & 0o777) == (user.pw_gid, 0o640)
 
 
 @long
@@ -76,9 +101,8 @@ async def setup_continues_after_a_timeout_and_invites_the_administrator():
     assert written["general"]["admins"] == [f"juliet@{machine.domain}"] and written["listen"]["metrics"] == [{"ip": "127.0.0.1"}]
     assert "--admin" in await machine.ctl("setup DOMAIN --admin romeo", 1)
 
-    # unbound does not follow a CNAME in its local data.
-    records = re.findall(r"(?m)^  (\S+\. +3600 IN .*)$", output)
-    lab.publish(*(re.sub("CNAME .*", f"A {machine.address}", record) for record in records))
+    # unbound does not follow a CNAME in its local data, so the CA would find no address.
+    lab.publish(*(re.sub("CNAME .*", f"A {machine.address}", record) for record in reversed(printed_records(output))))
     assert "--address" in await machine.ctl("setup DOMAIN --address 192.0.2.253 --timeout 0", 1)
     earlier = re.search(r"preauth=(\S+)", await machine.ctl(f"setup DOMAIN --address {machine.address}"))[1]
     result = json.loads(await machine.ctl(f"--json setup DOMAIN --address {machine.address}"))["data"]["server"]["setup"]

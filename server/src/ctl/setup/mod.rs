@@ -38,7 +38,7 @@ pub fn run(
     let plan = Plan::new(options, server.config_file(options))?;
     let network = Network::new(&plan)?;
     if plan.writes_file() {
-        plan.check_ports(&server.http_ports())?;
+        plan.check_ports(&server.http_ports(), server.pid())?;
         accept_terms(options, &plan, &network, &mut console)?;
         plan.write(options)?;
         console.say(&format!("Wrote {}", plan.file.display()))?;

@@ -17,8 +17,7 @@ use super::Console;
 use crate::acme::OrderStatus;
 use crate::admin::Command;
 use crate::admin::account::{AccountCommand, OfDomain};
-use crate::admin::certificate::{CertificateCommand, CertificateReport};
-use crate::admin::domain::Named;
+use crate::admin::certificate::{CertificateCommand, CertificateReport, Renew};
 use crate::admin::protocol::Line;
 use crate::admin::server::{ServerCommand, Status};
 use crate::config;
@@ -74,6 +73,10 @@ impl<'a> Server<'a> {
         std::path::absolute(&file).unwrap_or(file)
     }
 
+    pub fn pid(&self) -> Option<u32> {
+        self.running.as_ref().map(|status| status.pid)
+    }
+
     pub fn http_ports(&self) -> Vec<u16> {
         let listeners = self.running.iter().flat_map(|status| &status.http);
         listeners.filter_map(|listener| Some(listener.address.parse::<SocketAddr>().ok()?.port())).collect()
@@ -114,7 +117,7 @@ impl<'a> Server<'a> {
         };
         let status = self.await_ready(child).ok_or(SetupError::Start(advice))?;
         if !status.hosts.iter().any(|host| host == plan.domain.as_str()) {
-            return Err(SetupError::Overridden("general.hosts").into());
+            return Err(SetupError::NotServed(plan.file.clone()).into());
         }
         console.say(&format!("The server is running, and serves {}", plan.domain))
     }
@@ -129,7 +132,11 @@ impl<'a> Server<'a> {
 
     /// The result is in the certificate's status.
     pub fn order(&self, domain: &str, timeout: Duration) {
-        let renew = Command::Certificate(CertificateCommand::Renew(Named { domain: domain.to_owned() }));
+        let renew = Command::Certificate(CertificateCommand::Renew(Renew {
+            domain: domain.to_owned(),
+            if_needed: true,
+            new_key: false,
+        }));
         if let Ok(mut connection) = Connection::open(self.socket) {
             connection.set_patience(timeout);
             let _ = lifecycle::tell(&mut connection, &renew);
