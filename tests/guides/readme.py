@@ -2,6 +2,7 @@
 """Runs the README's first conversation as written, as an unprivileged user, with go-sendxmpp."""
 import re
 import shutil
+import signal
 import subprocess
 import urllib.request
 from pathlib import Path
@@ -26,6 +27,8 @@ esac
 
 
 def main():
+    # A background job ignores SIGINT, and its children would inherit that and ignore Ctrl-C.
+    signal.signal(signal.SIGINT, signal.default_int_handler)
     work = sandbox.enter(prepare_checkout)
     guide = sandbox.read_guide("README.md")
     sandbox.install_binaries(work / "bin")
