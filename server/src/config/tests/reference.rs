@@ -93,6 +93,7 @@ fn the_resolved_form_is_the_same_configuration() {
     config.storage.s3.secret_key = Some(Secret::new("***"));
     for secret in [
         &mut config.tls.seal_key,
+        &mut config.storage.redis.sentinel_password,
         &mut config.auth.fast.key,
         &mut config.auth.http.authorization,
         &mut config.auth.ldap.password,
