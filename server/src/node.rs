@@ -318,10 +318,13 @@ impl Node {
         };
         let node = Arc::new(node);
         let _ = node.router.peers.commands.set(Arc::<Node>::downgrade(&node));
-        node.follow_failovers(generation);
+        node.router.set_database_agreed(generation.is_none());
         node.read_domains().await.map_err(StartError::Store)?;
         node.acme.load().await.map_err(StartError::Store)?;
         node.c2s.invites.list().await.map_err(StartError::Store)?;
+        // After the last read: if the cluster rejects this node's database, further reads fail, and the node would exit instead
+        // of reporting why it is not ready.
+        node.follow_failovers(generation);
         Ok(node)
     }
 

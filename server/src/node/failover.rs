@@ -49,7 +49,6 @@ impl Node {
     /// Does nothing if the store has no failover.
     pub(super) fn follow_failovers(self: &Arc<Self>, generation: Option<watch::Receiver<u64>>) {
         if let Some(generation) = generation {
-            self.router.set_database_agreed(false);
             tokio::spawn(agree_on_database(Arc::downgrade(&self.router), self.stopping.subscribe()));
             tokio::spawn(reload_on_new_generation(Arc::downgrade(self), generation));
         }
