@@ -3,8 +3,8 @@
 
 use std::sync::Arc;
 
-use cluster::Presence;
-use xmpp_core::{BareJid, Jid, Stanza, Type};
+use cluster::{Entry, Presence};
+use xmpp_core::{BareJid, Jid, Kind, Stanza, Type};
 
 use super::hooks::{RoutedStanza, Sender};
 use super::peers::{Audience, PeerMessage, SessionLocation};
@@ -62,11 +62,17 @@ impl Router {
     pub fn to_available(&self, account: &BareJid, stanza: Stanza) {
         let _fence = self.peers.fence.hold();
         let entries = self.cluster.find(account);
-        if entries.iter().all(|e| e.presence == Presence::None) {
+        // The answer to a probe can arrive before this node's table shows that the prober is available. So presence goes to
+        // all sessions of other nodes, and their own node checks whether they are available.
+        let is_presence = stanza.kind == Kind::Presence;
+        let may_be_available = |entry: &&Entry| {
+            entry.presence != Presence::None || is_presence && entry.session.node != self.node
+        };
+        let mut available = entries.iter().filter(may_be_available).peekable();
+        if available.peek().is_none() {
             return;
         }
         let delivery = Arc::new(Delivery::new(stanza, self.now()));
-        let mut available = entries.iter().filter(|e| e.presence != Presence::None);
         self.put_everywhere(&mut available, &delivery, |_| true, Audience::NotBlocking);
     }
 }

@@ -269,9 +269,19 @@ fn is_for(session: &Session, stanza: &Stanza, only: Audience) -> bool {
     match only {
         Audience::All => true,
         Audience::Interested => session.wants(Wants::Roster) && !session.denies(stanza),
+        Audience::NotBlocking if needs_availability(stanza) => {
+            (session.is_available() || session.changes_presence()) && !session.denies(stanza)
+        }
         Audience::NotBlocking => !session.denies(stanza),
         Audience::Directed => stanza.from.as_ref().is_some_and(|from| session.has_directed(from)),
     }
+}
+
+/// Presence to a bare JID is only for available sessions (RFC 6121 section 8.5.2.1.2).
+fn needs_availability(stanza: &Stanza) -> bool {
+    stanza.kind == Kind::Presence
+        && matches!(stanza.type_, Type::None | Type::Unavailable | Type::Error)
+        && stanza.to.as_ref().is_some_and(|to| !to.is_full())
 }
 
 impl Router {

@@ -144,3 +144,21 @@ async fn what_the_first_session_left_where_nobody_had_a_majority_goes_to_the_nex
     assert_eq!(boots(), before, "nobody was declared down");
     assert_eq!(got.matches("<body>o speak").count(), 1, "{got}");
 }
+
+#[tokio::test(start_paused = true)]
+async fn presence_reaches_a_session_that_a_stale_table_shows_as_unavailable() {
+    let cluster = TestCluster::new(3).await;
+    // Node 0 is the leader, so the others keep their quorum without an election.
+    let romeo = cluster.login(2, "romeo@example.com/orchard").await;
+    let mut juliet = cluster.nodes[1].bind(BALCONY).await;
+    let mut unavailable = cluster.nodes[1].bind("juliet@example.com/chamber").await;
+    cluster.settle().await;
+    cluster.cut_off(&[2]);
+    juliet.send("<presence/>").await;
+    assert!(juliet.session.is_available());
+    romeo.send("<presence to='juliet@example.com'><status>below</status></presence>").await;
+    cluster.network.heal();
+    cluster.settle().await;
+    assert_eq!(told(&mut juliet).await.matches("<status>below").count(), 1);
+    assert_eq!(told(&mut unavailable).await, "");
+}
