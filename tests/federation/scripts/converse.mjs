@@ -64,7 +64,8 @@ try {
   await sees(juliet, "But soft");
   await says(romeo, "She speaks", juliet);
   const tab = await open(romeo.browserContext(), url);
-  if (await (await tab.waitForSelector("converse-roster, input[name=password]")).evaluate((found) => found.name)) await logIn(tab, "romeo");
+  // The tab may show the login form for a moment, and then log in with the stored credentials.
+  await Promise.any([tab.waitForSelector("converse-roster"), logIn(tab, "romeo")]);
   await go(tab, "chat", `juliet@${domain}`);
   await says(juliet, "Wherefore", romeo, tab);
   await tab.close();
