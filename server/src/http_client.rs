@@ -13,6 +13,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use axum::body::Body;
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD as BASE64;
 use bytes::Bytes;
 use hyper::StatusCode;
 use hyper::header::{HeaderValue, USER_AGENT};
@@ -170,6 +172,11 @@ pub fn tls_config(authorities: Option<&Path>) -> Result<ClientConfig, HttpError>
     let roots = crate::tls::read_roots(file).map_err(unusable)?;
     let verifier = PinningVerifier::new(roots, provider).map_err(|error| unusable(error.to_string()))?;
     Ok(tls.dangerous().with_custom_certificate_verifier(Arc::new(verifier)).with_no_client_auth())
+}
+
+/// The value of an `Authorization` header for `USER:PASSWORD` (RFC 7617).
+pub fn basic_authorization(credentials: &str) -> String {
+    format!("Basic {}", BASE64.encode(credentials))
 }
 
 /// A body of the type [`FORM`].

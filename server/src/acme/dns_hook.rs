@@ -7,8 +7,6 @@
 
 use std::time::Duration;
 
-use base64::Engine;
-use base64::engine::general_purpose::STANDARD;
 use hyper::Request;
 use hyper::header::{AUTHORIZATION, CONTENT_TYPE};
 use serde_json::json;
@@ -16,7 +14,7 @@ use tokio::time::{Instant, sleep};
 
 use crate::config::Secret;
 use crate::dns::Zone;
-use crate::http_client::{HttpClient, HttpError};
+use crate::http_client::{HttpClient, HttpError, basic_authorization};
 use crate::percent;
 
 const PROPAGATION_TIMEOUT: Duration = Duration::from_secs(120);
@@ -89,7 +87,7 @@ fn split_credentials(url: &str) -> (String, Option<String>) {
     let parts = url.split_once("://").and_then(|(scheme, rest)| Some((scheme, rest.rsplit_once('@')?)));
     let Some((scheme, (credentials, place))) = parts else { return (url.to_owned(), None) };
     let credentials = percent::decode(credentials).unwrap_or_else(|| credentials.to_owned());
-    (format!("{scheme}://{place}"), Some(format!("Basic {}", STANDARD.encode(credentials))))
+    (format!("{scheme}://{place}"), Some(basic_authorization(&credentials)))
 }
 
 #[cfg(test)]

@@ -3,11 +3,10 @@
 use std::io;
 use std::net::IpAddr;
 
-use base64::Engine;
-use base64::engine::general_purpose::STANDARD as BASE64;
 use hyper::Uri;
 use hyper::header::HeaderValue;
 
+use super::basic_authorization;
 use crate::config::Network;
 use crate::percent;
 
@@ -80,7 +79,7 @@ impl Proxy {
         };
         let (authorization, authority) = match rest.rsplit_once('@') {
             Some((credentials, authority)) => {
-                let basic = format!("Basic {}", BASE64.encode(percent::decode(credentials)?));
+                let basic = basic_authorization(&percent::decode(credentials)?);
                 (Some(HeaderValue::try_from(basic).ok()?), authority)
             }
             None => (None, rest),

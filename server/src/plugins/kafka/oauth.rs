@@ -2,8 +2,6 @@
 
 use std::time::{Duration, SystemTime};
 
-use base64::Engine;
-use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
 use hyper::Request;
 use hyper::header::{ACCEPT, AUTHORIZATION, CONTENT_TYPE};
@@ -11,7 +9,7 @@ use serde_json::Value;
 
 use super::token::{TOKEN_LIMIT, Token, TokenError, is_token, jwt_expiry};
 use crate::config::{KafkaOauth, Secret};
-use crate::http_client::{FORM, HttpClient, form};
+use crate::http_client::{FORM, HttpClient, basic_authorization, form};
 use crate::percent;
 
 const RESPONSE_MAX_BYTES: usize = 64 << 10;
@@ -40,7 +38,7 @@ impl Endpoint {
         let mut fields = vec![("grant_type", "client_credentials")];
         fields.extend(settings.scope.as_deref().map(|scope| ("scope", scope)));
         fields.extend(settings.audience.as_deref().map(|audience| ("audience", audience)));
-        let authorization = format!("Basic {}", STANDARD.encode(basic));
+        let authorization = basic_authorization(&basic);
         Ok(Endpoint { url, client, authorization, body: form(&fields) })
     }
 
