@@ -1,6 +1,7 @@
 """Pebble, Let's Encrypt's test CA, and servers that get their certificates from it."""
 import asyncio
 import base64
+import http.client
 import http.server
 import json
 import os
@@ -8,13 +9,13 @@ import re
 import ssl
 import subprocess
 import threading
-import urllib.request
 from pathlib import Path
 
+import acme_ca
 import lab
 from servers import Meerkat, Postgres
 
-PROGRAM = Path(os.environ["MEERKAT_TESTS_PEBBLE"]) / "pebble"
+INSTALLATION = Path(os.environ["MEERKAT_TESTS_PEBBLE"])
 
 
 class Pebble:
@@ -22,30 +23,21 @@ class Pebble:
         self.name, self.address = lab.new_host("pebble")
         self.folder, self.directory = lab.FOLDER / self.name, f"https://{self.name}/dir"
         self.folder.mkdir()
-        self.root, pem = self.folder / "root.pem", str(lab.certificate(self.name))
-        self._environment = {"PEBBLE_VA_NOSLEEP": "1", "PEBBLE_WFE_NONCEREJECT": str(bad_nonces),
+        self.root, pem = self.folder / "root.pem", lab.certificate(self.name)
+        self._environment = {**acme_ca.ENVIRONMENT, "PEBBLE_WFE_NONCEREJECT": str(bad_nonces),
                              "PEBBLE_AUTHZREUSE": "50" if reuses_authorizations else "0"}
-        (self.folder / "pebble.json").write_text(json.dumps({"pebble": {
-            "listenAddress": f"{self.address}:443", "managementListenAddress": f"{self.address}:15000",
-            "certificate": pem, "privateKey": pem, "httpPort": 80, "tlsPort": 443, "domainBlocklist": blocked,
-            "retryAfter": {"authz": 1, "order": 1}, "profiles": {"tested": {"description": "", "validityPeriod": lifetime}},
-        }}))
+        self._command = acme_ca.command(INSTALLATION, self.folder / "pebble.json", self.address, 443, (pem, pem), "127.0.0.1",
+                                        lifetime, blocked)
 
     async def start(self):
-        command = [PROGRAM, "-strict", "-config", "pebble.json", "-dnsserver", "127.0.0.1:53"]
-        self.process = lab.spawn(command, self.folder / "log", env=os.environ | self._environment)
-        for port in (443, 15000):
+        self.process = lab.spawn(self._command, self.folder / "log", env=os.environ | self._environment)
+        for port in (443, acme_ca.MANAGEMENT_PORT):
             await lab.listens(self.address, port, lambda: self.process.poll() and self.log())
         self.root.write_bytes(await self.manage("roots/0"))
         return self
 
     async def manage(self, path, body=None):
-        def send():
-            context = ssl.create_default_context(cafile=lab.CA)
-            data = body and json.dumps(body).encode()
-            with urllib.request.urlopen(f"https://{self.name}:15000/{path}", data, lab.PATIENCE, context=context) as response:
-                return response.read()
-        return await asyncio.to_thread(send)
+        return await asyncio.to_thread(acme_ca.manage, self.name, lab.CA, path, body)
 
     def log(self):
         return (self.folder / "log").read_text()
@@ -55,6 +47,57 @@ class Pebble:
 
     def issued(self):
         return self.log().count("Issued certificate")
+
+
+class KeyBlocklist:
+    """A proxy in front of Pebble that refuses a CSR as Let's Encrypt does when its key is known to be compromised."""
+
+    def __init__(self, pebble):
+        name, address = lab.new_host("ca")
+        pebble.directory = f"https://{name}/dir"
+        self.refuses, self.refused = lambda _key: False, []
+        proxy = self
+
+        class Handler(http.server.BaseHTTPRequestHandler):
+            def forward(self):
+                body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+                status, headers, content = proxy.respond(pebble, self.command, self.path, dict(self.headers), body)
+                self.send_response(status)
+                for header, value in headers:
+                    if header.lower() not in ("content-length", "transfer-encoding"):
+                        self.send_header(header, value)
+                self.send_header("Content-Length", str(len(content)))
+                self.end_headers()
+                self.wfile.write(content)
+
+            def log_message(self, *_):
+                pass
+
+        for method in ("GET", "HEAD", "POST"):
+            setattr(Handler, f"do_{method}", Handler.forward)
+        server, context = http.server.ThreadingHTTPServer((address, 443), Handler), ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        context.load_cert_chain(lab.certificate(name))
+        server.socket = context.wrap_socket(server.socket, server_side=True)
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        lab.CLEANUP.get().callback(server.shutdown)
+
+    def respond(self, pebble, method, path, headers, body):
+        if path.startswith("/finalize-order/") and self.refuses(key := key_of_csr(body)):
+            self.refused.append(key)
+            problem = {"type": "urn:ietf:params:acme:error:badCSR", "status": 400,
+                       "detail": "Error finalizing order :: invalid public key in CSR: public key is forbidden"}
+            return 400, [("Content-Type", "application/problem+json")], json.dumps(problem).encode()
+        # Pebble builds its URLs from the Host header, so they lead back to this proxy.
+        connection = http.client.HTTPSConnection(pebble.name, context=ssl.create_default_context(cafile=lab.CA))
+        connection.request(method, path, body, headers)
+        with connection.getresponse() as response:
+            return response.status, response.getheaders(), response.read()
+
+
+def key_of_csr(finalize_request):
+    payload = json.loads(base64.urlsafe_b64decode(json.loads(finalize_request)["payload"] + "=="))
+    csr = base64.urlsafe_b64decode(payload["csr"] + "==")
+    return subprocess.check_output(["openssl", "req", "-inform", "DER", "-noout", "-pubkey"], input=csr).decode().strip()
 
 
 class Ordering(Meerkat):

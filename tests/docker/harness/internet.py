@@ -1,11 +1,10 @@
 """The internet of a guide test: a name server and an ACME CA (Pebble), in the namespace of `tests/docker/isolated`."""
-import json
 import os
 import socket
-import ssl
 import subprocess
-import urllib.request
 from pathlib import Path
+
+import acme_ca
 
 from . import images
 from .waiting import until
@@ -77,17 +76,13 @@ class Internet:
         subprocess.run([*request, "-subj", "/CN=acme.test", "-keyout", key, "-out", certificate, "-CA", self.acme_ca,
                         "-CAkey", ca_key, "-addext", "subjectAltName=DNS:acme.test", "-addext", "basicConstraints=CA:FALSE"],
                        check=True, capture_output=True)
-        config.write_text(json.dumps({"pebble": {
-            "listenAddress": f"{PROVIDER}:14000", "managementListenAddress": f"{PROVIDER}:15000", "httpPort": 80, "tlsPort": 443,
-            "certificate": str(certificate), "privateKey": str(key)}}))
-        self._start("pebble", [images.installed("pebble") / "pebble", "-config", config, "-dnsserver", f"{PROVIDER}:53"], 15000)
-        context = ssl.create_default_context(cafile=self.acme_ca)
-        with urllib.request.urlopen("https://acme.test:15000/roots/0", context=context, timeout=30) as root:
-            self.root_ca.write_bytes(root.read())
+        command = acme_ca.command(images.installed("pebble"), config, PROVIDER, 14000, (certificate, key), PROVIDER)
+        self._start("pebble", command, acme_ca.MANAGEMENT_PORT)
+        self.root_ca.write_bytes(acme_ca.manage("acme.test", self.acme_ca, "roots/0"))
 
     def _start(self, name, command, port):
         self._stop(name)
-        environment = {**os.environ, "PEBBLE_VA_NOSLEEP": "1"}
+        environment = os.environ | acme_ca.ENVIRONMENT
         with open(self._directory / f"{name}.log", "a") as log:
             self._processes[name] = subprocess.Popen(command, stdout=log, stderr=log, env=environment)
         until(f"{name} on port {port}", lambda: socket.create_connection((PROVIDER, port), 5), 30).close()

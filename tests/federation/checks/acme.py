@@ -7,7 +7,7 @@ import signal
 import lab
 from checks import long, short
 from clients import client
-from pebble import DnsHook, Ordering, Pebble, cluster, get, public_key
+from pebble import DnsHook, KeyBlocklist, Ordering, Pebble, cluster, get, public_key
 from servers import Ejabberd, Prosody
 from wire import chat
 
@@ -108,6 +108,28 @@ async def acme_follows_a_change_of_the_seal_key():
     assert public_key(second := await server.shown()) != public_key(first)
     await server.ctl(f"certificate renew {server.domain} --new-key")
     assert public_key(await server.shown()) != public_key(second)
+
+
+@long
+async def acme_replaces_a_private_key_that_the_ca_refuses():
+    pebble = await Pebble().start()
+    blocklist = KeyBlocklist(pebble)
+    server = Ordering(pebble)
+    server.publish(*ALL_NAMES)
+    first = await (await server.start()).until_shown()
+    first_key = public_key(first).strip()
+
+    # If the CA refuses a new key too, the key is not the cause and stays in use.
+    blocklist.refuses = lambda _key: True
+    assert "badCSR" in await server.ctl(f"certificate renew {server.domain}", code=1)
+    assert len(set(blocklist.refused)) == 2 and await server.shown() == first
+    blocklist.refuses = lambda _key: False
+    await server.ctl(f"certificate renew {server.domain}")
+    assert public_key(await server.shown()).strip() == first_key
+
+    blocklist.refuses = lambda key: key == first_key
+    await server.ctl(f"certificate renew {server.domain}")
+    assert public_key(await server.shown()).strip() != first_key
 
 
 @long

@@ -1,11 +1,9 @@
 """Everything around the operator's machine: the zone of example.org, a resolver, the CA, and a web site."""
-import json
 import os
 import re
-import ssl
-import urllib.request
 from pathlib import Path
 
+import acme_ca
 import lab
 from aiohttp import web
 
@@ -88,18 +86,14 @@ control-interface: {lab.FOLDER}/{address}.sock""")
 
 async def start_pebble():
     lab.publish(f"ca.example. A {PEBBLE}")
-    pem, settings = str(lab.certificate("ca.example")), lab.FOLDER / "pebble.json"
-    settings.write_text(json.dumps({"pebble": {
-        "listenAddress": f"{PEBBLE}:14000", "managementListenAddress": f"{PEBBLE}:15000", "certificate": pem, "privateKey": pem,
-        "httpPort": 80, "tlsPort": 443, "retryAfter": {"authz": 1, "order": 1},
-        "profiles": {"default": {"description": "90 days", "validityPeriod": 90 * 86400}}}}))
+    installation, pem = Path(os.environ["MEERKAT_TESTS_PEBBLE"]), lab.certificate("ca.example")
     # Like a real CA, it uses no DNS cache. Without reuse of authorizations, each scenario must pass its own challenges.
-    lab.spawn([f"{os.environ['MEERKAT_TESTS_PEBBLE']}/pebble", "-config", settings, "-dnsserver", f"{NAME_SERVER}:53"],
-              lab.FOLDER / "pebble.log", env=os.environ | {"PEBBLE_VA_NOSLEEP": "1", "PEBBLE_AUTHZREUSE": "0"})
-    await lab.listens(PEBBLE, 15000)
-    context = ssl.create_default_context(cafile=lab.CA)
-    with urllib.request.urlopen("https://ca.example:15000/roots/0", context=context) as root, open(lab.CA, "ab") as trusted:
-        trusted.write(root.read())
+    command = acme_ca.command(installation, lab.FOLDER / "pebble.json", PEBBLE, 14000, (pem, pem), NAME_SERVER)
+    lab.spawn(command, lab.FOLDER / "pebble.log", env=os.environ | acme_ca.ENVIRONMENT | {"PEBBLE_AUTHZREUSE": "0"})
+    await lab.listens(PEBBLE, acme_ca.MANAGEMENT_PORT)
+    root = acme_ca.manage("ca.example", lab.CA, "roots/0")
+    with open(lab.CA, "ab") as trusted:
+        trusted.write(root)
 
 
 async def start_provider(zone):
