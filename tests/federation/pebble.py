@@ -30,7 +30,7 @@ class Pebble:
                                         lifetime, blocked)
 
     async def start(self):
-        self.process = lab.spawn(self._command, self.folder / "log", env=os.environ | self._environment)
+        self.process = lab.spawn([*self._command, "-strict"], self.folder / "log", env=os.environ | self._environment)
         for port in (443, acme_ca.MANAGEMENT_PORT):
             await lab.listens(self.address, port, lambda: self.process.poll() and self.log())
         self.root.write_bytes(await self.manage("roots/0"))

@@ -21,7 +21,7 @@ def command(installation: Path, config: Path, address: str, port: int, tls_files
         "domainBlocklist": blocked, "retryAfter": {"authz": 1, "order": 1},
         "profiles": {"tested": {"description": "", "validityPeriod": lifetime_seconds}},
     }}))
-    return [str(installation / "pebble"), "-strict", "-config", str(config), "-dnsserver", f"{name_server}:53"]
+    return [str(installation / "pebble"), "-config", str(config), "-dnsserver", f"{name_server}:53"]
 
 
 def manage(host: str, ca: Path, path: str, body: Any = None) -> bytes:
