@@ -1,5 +1,5 @@
 # A cluster of three Meerkat nodes with all the services that it can use. In this directory, run `./create-env`, then
-# `docker compose up -d`. See docs/compose.md. The file must stay valid for docker-compose 1.29.
+# `docker compose up -d`. See docs/install/compose.md. The file must stay valid for docker-compose 1.29.
 
 x-service: &service
   restart: unless-stopped

@@ -814,7 +814,7 @@ CREATE TABLE pubsub_usage (
     bytes bigint NOT NULL
 );
 
--- Which history of the database this is (docs/design/failover.md). One row.
+-- Which history of the database this is (docs/development/design/failover.md). One row.
 CREATE TABLE lineage (
     one boolean PRIMARY KEY CHECK (one),
     -- The server run and the copy of the data that the generation belongs to. NULL until a node first connects.

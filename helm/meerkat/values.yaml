@@ -1,7 +1,7 @@
 # The number of nodes. They form one cluster, and a client may connect to any of them. Three or more tolerate the loss of one.
 # 0 stops the cluster. Ignored with `autoscaling.enabled`.
 replicaCount: 1
-# Keep the pods and their volumes, but run no server in them, as a restore requires (docs/kubernetes.md).
+# Keep the pods and their volumes, but run no server in them, as a restore requires (docs/install/kubernetes.md).
 maintenance: false
 
 # The served domains, such as [example.com]; the first is the default. Empty: those of `config`, else localhost.
@@ -196,7 +196,7 @@ persistence:
   # The access modes.
   accessModes: [ReadWriteOnce]
 
-# A node's resources. The request is enough for 10,000 sessions, and the limit for 100,000 (docs/kubernetes.md).
+# A node's resources. The request is enough for 10,000 sessions, and the limit for 100,000 (docs/install/kubernetes.md).
 resources:
   requests: { cpu: 500m, memory: 256Mi }
   limits: { memory: 2Gi }
@@ -281,7 +281,7 @@ monitoring:
     # The labels by which the sidecar selects it.
     labels: { grafana_dashboard: "1" }
 
-# The web address of the project's repository. Alerts link to docs/runbooks.md below its /blob/main/. Empty: they name the file and section.
+# The web address of the project's repository. Alerts link to docs/operate/runbooks.md below its /blob/main/. Empty: they name the file and section.
 projectUrl: ""
 
 # Replaces the chart's name in the names of all objects.

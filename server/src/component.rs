@@ -1,4 +1,4 @@
-//! Connections of components (XEP-0114, docs/components.md). Each is a route of its own, and all of one name share an
+//! Connections of components (XEP-0114, docs/configure/components.md). Each is a route of its own, and all of one name share an
 //! account, so that one takes over what another left unconfirmed.
 
 use std::convert::Infallible;

@@ -1,4 +1,4 @@
-//! An account's devices and their tokens (XEP-0484; docs/design/clients.md).
+//! An account's devices and their tokens (XEP-0484; docs/development/design/clients.md).
 //!
 //! A device's item has no secret: a token is an HMAC of the item's nonce, by a key that is not in the database.
 

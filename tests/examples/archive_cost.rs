@@ -9,7 +9,7 @@
 //! Where FOLDER has a `meerkat.db`, or the database has accounts, it is taken as one that this made, with so many
 //! messages, and only the pages are measured. CPU time is this process's, the database's not among it.
 //!
-//! With the default of a million messages the heavy owner has 20 000; the figures in docs/performance.md are
+//! With the default of a million messages the heavy owner has 20 000; the figures in docs/reference/benchmarks.md are
 //! of ten million.
 
 use std::path::Path;

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Runs docs/backup.md as written, on the layout of the Debian package, with SQLite and with Debian's PostgreSQL."""
+"""Runs docs/operate/backup.md as written, on the layout of the Debian package, with SQLite and with Debian's PostgreSQL."""
 import re
 from pathlib import Path
 from urllib.parse import urlsplit
@@ -24,7 +24,7 @@ CONFIGURATION = Path("/etc/meerkat/meerkat.toml")
 
 def main():
     sandbox.enter()
-    guide = sandbox.read_guide("docs/backup.md")
+    guide = sandbox.read_guide("docs/operate/backup.md")
     install()
     check_sqlite(guide)
     check_postgres(guide)

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Runs docs/install.md as written, on a clean Debian in a network with its own DNS and ACME CA.
+"""Runs docs/install/debian.md as written, on a clean Debian in a network with its own DNS and ACME CA.
 
     tests/guides/install.py [SCENARIO...]
 

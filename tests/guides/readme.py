@@ -36,7 +36,7 @@ def main():
     shell(f"useradd --non-unique --uid {USER} --home-dir {work}/checkout reader; chown -R {USER}:{USER} checkout")
     check_conversation(guide, work / "checkout")
     guide.skip("Meerkat", "it compiles the project and runs all tests")
-    guide.skip("A real domain", "the test of docs/install.md runs the setup")
+    guide.skip("A real domain", "the test of docs/install/debian.md runs the setup")
     guide.assert_covered()
 
 

@@ -186,7 +186,7 @@ def runbook_links():
     for url, prefix in (("", ""), ("https://git.example.com/meerkat/", "https://git.example.com/meerkat/blob/main/")):
         rules = render("--set", f"monitoring.prometheusRule.enabled=true,projectUrl={url}")["PrometheusRule/meerkat"]
         for rule in (rule for group in rules["spec"]["groups"] for rule in group["rules"] if "alert" in rule):
-            if (link := rule["annotations"]["runbook_url"]) != f"{prefix}docs/runbooks.md#{rule['alert'].lower()}":
+            if (link := rule["annotations"]["runbook_url"]) != f"{prefix}docs/operate/runbooks.md#{rule['alert'].lower()}":
                 yield f"{rule['alert']} links to {link}"
 
 

@@ -1,4 +1,4 @@
-"""Runs the code blocks of docs/kubernetes.md as written, with Helm 3 and Helm 4.
+"""Runs the code blocks of docs/install/kubernetes.md as written, with Helm 3 and Helm 4.
 
 Each walk through the guide has a Kubernetes namespace of its own, and the walks run in parallel. Their commands run as an
 unprivileged user with a soft limit of 1,024 open files. `docker` is a stub that records the pushed images.
@@ -37,8 +37,8 @@ esac
 
 
 def guide(operator):
-    """the commands of docs/kubernetes.md work as written, with Helm 3 and Helm 4"""
-    page = Guide(ROOT / "docs/kubernetes.md")
+    """the commands of docs/install/kubernetes.md work as written, with Helm 3 and Helm 4"""
+    page = Guide(ROOT / "docs/install/kubernetes.md")
     page.skip("kind and minikube", "they need a container runtime and its images")
     repository = serve_release(operator.state / "release")
     walks = [(walk, Reader(operator, page, f"{walk.__name__}-{version}", version, repository))

@@ -1,7 +1,7 @@
 """Users who write to each other while something happens to the servers, and know what they were promised.
 
 `load.py ADDRESS PAIRS` prints a line when all of them do, goes on until its standard input ends, and prints what came of it as
-JSON. What was acknowledged has to arrive, and nothing twice or out of order in one session (docs/delivery.md)."""
+JSON. What was acknowledged has to arrive, and nothing twice or out of order in one session (docs/reference/delivery.md)."""
 import asyncio
 import json
 import sys

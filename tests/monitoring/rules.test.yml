@@ -17,7 +17,7 @@ tests:
           - exp_labels: { severity: critical, job: meerkat, instance: "meerkat-1:9100" }
             exp_annotations:
               summary: "meerkat-1:9100 does not answer"
-              runbook_url: docs/runbooks.md#instancedown
+              runbook_url: docs/operate/runbooks.md#instancedown
 
   - name: no majority for a minute, in one of two clusters; a node that does not come back
     interval: 1m
@@ -35,7 +35,7 @@ tests:
           - exp_labels: { severity: critical, job: meerkat }
             exp_annotations:
               summary: "meerkat: nodes without a majority, where nobody can log in"
-              runbook_url: docs/runbooks.md#quorumlost
+              runbook_url: docs/operate/runbooks.md#quorumlost
       - { eval_time: 11m, alertname: NodeMissing }
       - eval_time: 13m
         alertname: NodeMissing
@@ -43,7 +43,7 @@ tests:
           - exp_labels: { severity: warning, job: meerkat }
             exp_annotations:
               summary: "meerkat: 1 nodes of the cluster have been down for ten minutes"
-              runbook_url: docs/runbooks.md#nodemissing
+              runbook_url: docs/operate/runbooks.md#nodemissing
 
   - name: certificates with 13 and 15 days left, on a node that reports no lifetime; time starts in 1970
     interval: 1m
@@ -57,7 +57,7 @@ tests:
           - exp_labels: { severity: warning, instance: a, certificate: a.crt }
             exp_annotations:
               summary: "a.crt on a ends in 12d 23h 59m 0s"
-              runbook_url: docs/runbooks.md#certificateexpiressoon
+              runbook_url: docs/operate/runbooks.md#certificateexpiressoon
 
   - name: certificates alert in the last sixth of their lifetime, and not before the last 30 days
     interval: 1m
@@ -82,11 +82,11 @@ tests:
           - exp_labels: { severity: warning, instance: b, certificate: short }
             exp_annotations:
               summary: "short on b ends in 11h 59m 0s"
-              runbook_url: docs/runbooks.md#certificateexpiressoon
+              runbook_url: docs/operate/runbooks.md#certificateexpiressoon
           - exp_labels: { severity: warning, instance: b, certificate: usual }
             exp_annotations:
               summary: "usual on b ends in 14d 11h 59m 0s"
-              runbook_url: docs/runbooks.md#certificateexpiressoon
+              runbook_url: docs/operate/runbooks.md#certificateexpiressoon
 
   - name: ACME orders that fail for an hour alert once per cluster; a failure that a retry fixes does not
     interval: 1m
@@ -102,7 +102,7 @@ tests:
           - exp_labels: { severity: warning, job: meerkat }
             exp_annotations:
               summary: "meerkat: ACME certificate orders have failed for an hour (3 in a row)"
-              runbook_url: docs/runbooks.md#acmeordersfailing
+              runbook_url: docs/operate/runbooks.md#acmeordersfailing
 
   - name: a bound of the server bites for five minutes; one of a client is no alert; files run out
     interval: 1m
@@ -121,18 +121,18 @@ tests:
           - exp_labels: { severity: critical, job: meerkat, instance: a, bound: connections }
             exp_annotations:
               summary: "a refuses clients: connections is reached"
-              runbook_url: docs/runbooks.md#capacityreached
+              runbook_url: docs/operate/runbooks.md#capacityreached
           - exp_labels: { severity: critical, job: meerkat, instance: b, bound: open_files }
             exp_annotations:
               summary: "b refuses clients: open_files is reached"
-              runbook_url: docs/runbooks.md#capacityreached
+              runbook_url: docs/operate/runbooks.md#capacityreached
       - eval_time: 8m
         alertname: OpenFilesHigh
         exp_alerts:
           - exp_labels: { severity: warning, job: meerkat, instance: a }
             exp_annotations:
               summary: "a has 81% of the files open that it may"
-              runbook_url: docs/runbooks.md#openfileshigh
+              runbook_url: docs/operate/runbooks.md#openfileshigh
 
   - name: a full disk is told at once, a database that was away for a moment is not
     interval: 1m
@@ -148,7 +148,7 @@ tests:
           - exp_labels: { severity: critical, job: meerkat, instance: a, kind: full }
             exp_annotations: &full
               summary: "a cannot use its database (full): senders are told to wait"
-              runbook_url: docs/runbooks.md#databaseinsertfailed
+              runbook_url: docs/operate/runbooks.md#databaseinsertfailed
       - { eval_time: 9m, alertname: DatabaseInsertFailed }
       - eval_time: 13m
         alertname: DatabaseInsertFailed
@@ -156,7 +156,7 @@ tests:
           - exp_labels: { severity: critical, job: meerkat, instance: c, kind: unavailable }
             exp_annotations:
               summary: "c cannot use its database (unavailable): senders are told to wait"
-              runbook_url: docs/runbooks.md#databaseinsertfailed
+              runbook_url: docs/operate/runbooks.md#databaseinsertfailed
 
   - name: Kafka does not take events
     interval: 1m
@@ -172,7 +172,7 @@ tests:
           - exp_labels: { severity: warning, job: meerkat }
             exp_annotations:
               summary: "meerkat: events have waited for Kafka for 2m 30s"
-              runbook_url: docs/runbooks.md#outboxlag
+              runbook_url: docs/operate/runbooks.md#outboxlag
       - { eval_time: 4m, alertname: OutboxFull }
       - eval_time: 5m
         alertname: OutboxFull
@@ -180,7 +180,7 @@ tests:
           - exp_labels: { severity: critical, job: meerkat }
             exp_annotations:
               summary: "meerkat: the outbox is full; events are thrown away, or senders told to wait"
-              runbook_url: docs/runbooks.md#outboxfull
+              runbook_url: docs/operate/runbooks.md#outboxfull
       - { eval_time: 5m, alertname: EventsDropped }
       - eval_time: 7m
         alertname: EventsDropped
@@ -188,7 +188,7 @@ tests:
           - exp_labels: { severity: critical, job: meerkat }
             exp_annotations:
               summary: "meerkat: 40 events were thrown away"
-              runbook_url: docs/runbooks.md#eventsdropped
+              runbook_url: docs/operate/runbooks.md#eventsdropped
 
   - name: a key for push that has ended
     interval: 1m
@@ -202,7 +202,7 @@ tests:
           - exp_labels: { severity: warning, job: meerkat }
             exp_annotations:
               summary: "meerkat: push services refuse wake-ups"
-              runbook_url: docs/runbooks.md#pushrefused
+              runbook_url: docs/operate/runbooks.md#pushrefused
 
   - name: a disk that fills up, and is mounted twice
     interval: 1m
@@ -218,4 +218,4 @@ tests:
           - exp_labels: { severity: warning, instance: a, device: /dev/vda }
             exp_annotations:
               summary: "/dev/vda of a has 9% left"
-              runbook_url: docs/runbooks.md#diskspacelow
+              runbook_url: docs/operate/runbooks.md#diskspacelow

@@ -20,11 +20,11 @@ tests:
           - exp_labels: { severity: warning, job: meerkat }
             exp_annotations:
               summary: "meerkat: 1 messages a second, less than a fifth of what is usual"
-              runbook_url: docs/runbooks.md#messagesfew
+              runbook_url: docs/operate/runbooks.md#messagesfew
       - eval_time: 8d5h
         alertname: RegistrationsFew
         exp_alerts:
           - exp_labels: { severity: warning, job: meerkat }
             exp_annotations:
               summary: "meerkat: 18 accounts made in three hours, less than a fifth of what is usual"
-              runbook_url: docs/runbooks.md#registrationsfew
+              runbook_url: docs/operate/runbooks.md#registrationsfew

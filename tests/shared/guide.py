@@ -1,6 +1,6 @@
 """Extracts the code blocks of a manual page, so that a test runs them as written.
 
-    guide = Guide(root / "docs/docker.md")
+    guide = Guide(root / "docs/install/docker.md")
     for block in guide.take("Run"):
         run(block.script)
     guide.assert_covered()

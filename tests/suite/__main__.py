@@ -1,4 +1,4 @@
-"""Runs the tests; `tests/run` starts it, and docs/testing.md says what there is."""
+"""Runs the tests; `tests/run` starts it, and docs/development/testing.md says what there is."""
 import argparse
 import os
 import shutil

@@ -1,4 +1,4 @@
-//! What code and documents refer to is in the repository: promises of docs/delivery.md, pages, and source files.
+//! What code and documents refer to is in the repository: promises of docs/reference/delivery.md, pages, and source files.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -11,7 +11,7 @@ const CITATION: &str = "delivery: ";
 
 #[test]
 fn each_promise_that_is_cited_stands_in_the_page_and_each_of_the_page_is_cited() {
-    let page = fs::read_to_string(root().join("docs/delivery.md")).expect("docs/delivery.md");
+    let page = fs::read_to_string(root().join("docs/reference/delivery.md")).expect("docs/reference/delivery.md");
     let promises: BTreeSet<&str> = page.lines().filter_map(|line| line.strip_prefix("### ")).collect();
     assert!(promises.len() > 20, "a promise is a heading of the third level: {promises:?}");
     let mut cited = BTreeSet::new();
@@ -26,7 +26,7 @@ fn each_promise_that_is_cited_stands_in_the_page_and_each_of_the_page_is_cited()
             }
         }
     }
-    assert!(unknown.is_empty(), "docs/delivery.md has no such promise:\n{}", unknown.join("\n"));
+    assert!(unknown.is_empty(), "docs/reference/delivery.md has no such promise:\n{}", unknown.join("\n"));
     let idle: Vec<&&str> = promises.iter().filter(|promise| !cited.contains(**promise)).collect();
     assert!(idle.is_empty(), "nothing keeps or tests these promises: {idle:?}");
 }
@@ -60,7 +60,7 @@ fn pages_and_files_that_are_referred_to_are_there() {
 /// An operator looks for the words that he sees: the first column has them as the code says them, and `...` for what differs.
 #[test]
 fn what_the_troubleshooting_page_quotes_is_what_the_code_says() {
-    let page = fs::read_to_string(root().join("docs/troubleshooting.md")).expect("docs/troubleshooting.md");
+    let page = fs::read_to_string(root().join("docs/operate/troubleshooting.md")).expect("docs/operate/troubleshooting.md");
     // Long texts go on over line ends.
     let code = texts(&["rs"]).into_iter().filter(|(file, _)| !file.contains("test"));
     let code: Vec<String> = code.map(|(_, text)| text.replace("\\ ", "").replace("\\\"", "\"")).collect();
@@ -80,7 +80,7 @@ fn what_the_troubleshooting_page_quotes_is_what_the_code_says() {
         !parts.is_empty() && code.iter().any(|text| parts.iter().all(|part| text.contains(part.as_str())))
     };
     let gone: Vec<&&str> = quoted.iter().filter(|quote| !is_said(quote)).collect();
-    assert!(gone.is_empty(), "docs/troubleshooting.md quotes what the code does not say: {gone:#?}");
+    assert!(gone.is_empty(), "docs/operate/troubleshooting.md quotes what the code does not say: {gone:#?}");
 }
 
 /// The names at the beginning of a text. Each has a hyphen.

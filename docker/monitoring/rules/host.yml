@@ -11,4 +11,4 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.device }} of {{ $labels.instance }} has {{ $value | humanizePercentage }} left"
-          runbook_url: docs/runbooks.md#diskspacelow
+          runbook_url: docs/operate/runbooks.md#diskspacelow

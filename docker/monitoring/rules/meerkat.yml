@@ -1,4 +1,4 @@
-# Alerts on Meerkat. `critical` wakes somebody up, `warning` waits until the morning; docs/runbooks.md says what to do.
+# Alerts on Meerkat. `critical` wakes somebody up, `warning` waits until the morning; docs/operate/runbooks.md says what to do.
 # The name of the scrape job contains "meerkat"; jobs and namespaces are told apart, so that each may be a cluster.
 groups:
   - name: meerkat-traffic
@@ -17,7 +17,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.job }}: {{ $value | humanize }} messages a second, less than a fifth of what is usual"
-          runbook_url: docs/runbooks.md#messagesfew
+          runbook_url: docs/operate/runbooks.md#messagesfew
       - alert: RegistrationsFew
         expr: >-
           job:meerkat_registrations:increase3h < 0.2 * (job:meerkat_registrations:increase3h offset 1d > 10)
@@ -26,7 +26,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.job }}: {{ $value | humanize }} accounts made in three hours, less than a fifth of what is usual"
-          runbook_url: docs/runbooks.md#registrationsfew
+          runbook_url: docs/operate/runbooks.md#registrationsfew
 
   - name: meerkat-servers
     rules:
@@ -36,21 +36,21 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} does not answer"
-          runbook_url: docs/runbooks.md#instancedown
+          runbook_url: docs/operate/runbooks.md#instancedown
       - alert: QuorumLost
         expr: min by (namespace, job) (meerkat_cluster_quorum) == 0
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.job }}: nodes without a majority, where nobody can log in"
-          runbook_url: docs/runbooks.md#quorumlost
+          runbook_url: docs/operate/runbooks.md#quorumlost
       - alert: NodeMissing
         expr: max by (namespace, job) (meerkat_cluster_nodes - meerkat_cluster_nodes_up) > 0
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.job }}: {{ $value }} nodes of the cluster have been down for ten minutes"
-          runbook_url: docs/runbooks.md#nodemissing
+          runbook_url: docs/operate/runbooks.md#nodemissing
       # ACME clients renew when a third of the lifetime is left, so a sixth means that renewals have failed for a while: 15 days of
       # 90, one day of six. The limit is 30 days at most, and 14 days for nodes that do not report the lifetime.
       - alert: CertificateExpiresSoon
@@ -60,7 +60,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.certificate }} on {{ $labels.instance }} ends in {{ $value | humanizeDuration }}"
-          runbook_url: docs/runbooks.md#certificateexpiressoon
+          runbook_url: docs/operate/runbooks.md#certificateexpiressoon
       # A single failure is often a transient error at the CA, and the next attempt succeeds.
       - alert: AcmeOrdersFailing
         expr: max by (namespace, job) (meerkat_acme_failures) > 0
@@ -68,7 +68,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.job }}: ACME certificate orders have failed for an hour ({{ $value }} in a row)"
-          runbook_url: docs/runbooks.md#acmeordersfailing
+          runbook_url: docs/operate/runbooks.md#acmeordersfailing
       # Bounds of the whole server only: those of single clients bite every day on a public server.
       - alert: CapacityReached
         expr: >-
@@ -78,14 +78,14 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} refuses clients: {{ $labels.bound }} is reached"
-          runbook_url: docs/runbooks.md#capacityreached
+          runbook_url: docs/operate/runbooks.md#capacityreached
       - alert: OpenFilesHigh
         expr: process_open_fds{job=~".*meerkat.*"} / process_max_fds > 0.8
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of the files open that it may"
-          runbook_url: docs/runbooks.md#openfileshigh
+          runbook_url: docs/operate/runbooks.md#openfileshigh
 
   - name: meerkat-stores
     rules:
@@ -97,7 +97,7 @@ groups:
         labels: { severity: critical }
         annotations: &failed
           summary: "{{ $labels.instance }} cannot use its database ({{ $labels.kind }}): senders are told to wait"
-          runbook_url: docs/runbooks.md#databaseinsertfailed
+          runbook_url: docs/operate/runbooks.md#databaseinsertfailed
       - alert: DatabaseInsertFailed
         expr: >-
           sum by (namespace, job, instance, kind)
@@ -111,22 +111,22 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.job }}: events have waited for Kafka for {{ $value | humanizeDuration }}"
-          runbook_url: docs/runbooks.md#outboxlag
+          runbook_url: docs/operate/runbooks.md#outboxlag
       - alert: OutboxFull
         expr: max by (namespace, job) (meerkat_outbox_full) == 1
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.job }}: the outbox is full; events are thrown away, or senders told to wait"
-          runbook_url: docs/runbooks.md#outboxfull
+          runbook_url: docs/operate/runbooks.md#outboxfull
       - alert: EventsDropped
         expr: sum by (namespace, job) (increase(meerkat_outbox_dropped_total[5m])) > 0
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.job }}: {{ $value | humanize }} events were thrown away"
-          runbook_url: docs/runbooks.md#eventsdropped
+          runbook_url: docs/operate/runbooks.md#eventsdropped
       - alert: PushRefused
         expr: sum by (namespace, job) (increase(meerkat_push_wake_ups_total{result="refused"}[10m])) > 20
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.job }}: push services refuse wake-ups"
-          runbook_url: docs/runbooks.md#pushrefused
+          runbook_url: docs/operate/runbooks.md#pushrefused

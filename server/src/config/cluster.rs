@@ -13,7 +13,7 @@ pub const CLUSTER_PORT: u16 = 4369;
 
 settings! {
     /// Several servers that behave as one. They need one PostgreSQL database, and a cookie or certificates by which they know
-    /// each other; without either this server stands alone. (docs/cluster.md says how to go about it, and which
+    /// each other; without either this server stands alone. (docs/operate/cluster.md says how to go about it, and which
     /// variables a container may be given instead.)
     pub struct Cluster {
         /// This server's name among the others, as "NAME@HOST". Absent: "meerkat@" and the host's short name. Another

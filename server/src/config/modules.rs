@@ -31,7 +31,7 @@ settings! {
         section upload: Upload = Upload::default();
         /// The devices of accounts (XEP-0494).
         section devices: Devices = Devices::default();
-        /// Devices that are away are woken (XEP-0357; docs/push.md).
+        /// Devices that are away are woken (XEP-0357; docs/features/push.md).
         section push: Push = Push::default();
         /// XMPP over WebSocket (RFC 7395), at /ws-xmpp of the HTTP ports.
         section websocket: Websocket = Websocket::default();
@@ -49,7 +49,7 @@ settings! {
         section carbons: Carbons = Carbons::default();
         /// Clients that say they are not looked at (XEP-0352).
         section csi: Csi = Csi::default();
-        /// Block lists (XEP-0191), privacy lists (XEP-0016) and spam reports (XEP-0377); see docs/blocking.md.
+        /// Block lists (XEP-0191), privacy lists (XEP-0016) and spam reports (XEP-0377); see docs/features/blocking.md.
         section blocking: Blocking = Blocking::default();
         /// Business cards (XEP-0054).
         section vcard: Vcard = Vcard::default();

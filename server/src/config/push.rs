@@ -9,7 +9,7 @@ use super::words::words;
 pub const PUSH_LABEL: &str = "push";
 
 settings! {
-    /// Devices that are away are woken (XEP-0357; docs/push.md).
+    /// Devices that are away are woken (XEP-0357; docs/features/push.md).
     pub struct Push {
         /// Whether the module is there, with its gateway at push.DOMAIN.
         restart enabled: bool = true;

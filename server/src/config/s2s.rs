@@ -8,7 +8,7 @@ use super::words::words;
 use super::{Domain, HostPort, Limit, Tables};
 
 settings! {
-    /// Streams to and from other servers (docs/federation.md).
+    /// Streams to and from other servers (docs/configure/federation.md).
     pub struct S2s {
         /// "verified": the other server needs a valid certificate for its domain. "dialback": any certificate will do,
         /// and DNS is believed. "refuse": no stream either way.

@@ -25,7 +25,7 @@ settings! {
         section limits: Limits = Limits::default();
         /// What clients' streams and sessions do.
         section c2s: C2s = C2s::default();
-        /// Streams to and from other servers (docs/federation.md).
+        /// Streams to and from other servers (docs/configure/federation.md).
         section s2s: S2s = S2s::default();
         /// What becomes of messages.
         section messages: Messages = Messages::default();
@@ -34,16 +34,16 @@ settings! {
         /// What waits in the store until the event stream has it.
         section outbox: OutboxSettings = OutboxSettings::default();
         /// Several servers that behave as one. They need one PostgreSQL database, and a cookie or certificates by which they
-        /// know each other; without either this server stands alone. (docs/cluster.md says how to go about it, and which
+        /// know each other; without either this server stands alone. (docs/operate/cluster.md says how to go about it, and which
         /// variables a container may be given instead.)
         section cluster: Cluster = Cluster::default();
-        /// Traces of stanzas, sent to an OpenTelemetry collector (docs/tracing.md).
+        /// Traces of stanzas, sent to an OpenTelemetry collector (docs/operate/tracing.md).
         section tracing: Tracing = Tracing::default();
         /// What goes beyond RFC 6120 and 6121, one section per module.
         section modules: Modules = Modules::default();
         /// Settings of one served domain that differ from the general ones.
         section domain: Tables<DomainSettings> = Tables::default();
-        /// Programs that serve a domain of their own through this server (docs/components.md).
+        /// Programs that serve a domain of their own through this server (docs/configure/components.md).
         section component: Tables<Component> = Tables::default();
     }
 }
@@ -158,7 +158,7 @@ settings! {
         /// say) a client gets the first that it can use. Without one the server signs one itself on its
         /// first start. A changed file is taken up without a restart, a pair that does not fit is refused.
         now certificates: Tables<Certificate> = Tables::default();
-        /// Automatic certificates (ACME, RFC 8555) for the domains that no entry of `tls.certificates` covers (docs/tls.md).
+        /// Automatic certificates (ACME, RFC 8555) for the domains that no entry of `tls.certificates` covers (docs/configure/tls.md).
         section acme: Acme = Acme::default();
     }
 }
@@ -196,7 +196,7 @@ settings! {
         new plain_without_tls: bool = false;
         /// Whether clients may log in, bind and resume in one request (XEP-0388, XEP-0386). Tokens need it.
         new sasl2: bool = true;
-        /// Where passwords are checked: "internal", "http", "ldap" or "jwt"; or "anonymous", for guests (docs/login.md).
+        /// Where passwords are checked: "internal", "http", "ldap" or "jwt"; or "anonymous", for guests (docs/configure/authentication.md).
         restart directory: DirectoryKind = DirectoryKind::Internal;
         /// With the "ldap" and "http" backends, the interval between checks of the accounts that have sessions; or "none".
         /// A disabled or deleted account loses its sessions and push registrations.

@@ -21,7 +21,7 @@ settings! {
         /// Accounts of which existence, block list and the like are remembered.
         restart cached_accounts: u32 = 100_000, in 1..=100_000_000;
         /// Hours in which only servers of this release have used the database, after which its schema is finished and
-        /// no earlier release can use it any more (docs/upgrade.md); or "none": when an operator says so.
+        /// no earlier release can use it any more (docs/operate/upgrade.md); or "none": when an operator says so.
         now finish_upgrade_hours: Limit = Limit::AtMost(24), in 1..=8_760;
         /// The embedded database.
         section sqlite: Sqlite = Sqlite::default();

@@ -10,7 +10,7 @@ use super::values::{Secret, Uri};
 const TRACES_PATH: &str = "/v1/traces";
 
 settings! {
-    /// Traces of stanzas, sent to an OpenTelemetry collector (docs/tracing.md).
+    /// Traces of stanzas, sent to an OpenTelemetry collector (docs/operate/tracing.md).
     pub struct Tracing {
         /// The collector's port for OTLP over HTTP, with or without "/v1/traces". Absent: nothing is traced.
         restart endpoint: Option<Uri> = None, like "\"http://127.0.0.1:4318\"";

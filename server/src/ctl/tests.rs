@@ -46,10 +46,10 @@ fn the_commands_are_those_that_scripts_know() {
     assert_eq!(commands().join(", "), expected);
 }
 
-/// `docs/meerkatctl.md` names every command and every option of it.
+/// `docs/reference/meerkatctl.md` names every command and every option of it.
 #[test]
 fn the_document_is_complete() {
-    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/meerkatctl.md");
+    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/reference/meerkatctl.md");
     let document = std::fs::read_to_string(file).expect("the document");
     for command in commands() {
         let row = document.lines().find(|line| line.starts_with(&format!("| `{command}` |")));

@@ -54,7 +54,7 @@ fn refuse_others(config: &Config) -> Result<(), String> {
     match config.storage.main {
         MainStore::Sqlite => Ok(()),
         MainStore::Postgres => {
-            Err("the main store is PostgreSQL: use pg_dump and pg_restore (docs/backup.md); for a \
+            Err("the main store is PostgreSQL: use pg_dump and pg_restore (docs/operate/backup.md); for a \
              backup of SQLite, set storage.main = \"sqlite\""
                 .to_owned())
         }

@@ -33,7 +33,7 @@ pub async fn examine(config: &Config, node: Option<&Node>) -> Vec<Finding> {
 fn findings(status: &OrderStatus) -> Vec<Finding> {
     let (check, summary) = (format!("{CHECK} {}", status.domain), status.summary());
     let advice = format!(
-        "check the DNS records, and port 80 or tls.acme.dns_hook (docs/tls.md); then run `meerkatctl certificate renew {}`",
+        "check the DNS records, and port 80 or tls.acme.dns_hook (docs/configure/tls.md); then run `meerkatctl certificate renew {}`",
         status.domain
     );
     let mut findings = vec![match (status.phase, &status.error) {

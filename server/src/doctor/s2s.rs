@@ -51,7 +51,7 @@ pub async fn examine(config: &Config, listening: &Listening) -> Vec<Finding> {
                 Ok(Err(distrust)) => Finding::warning(
                     check,
                     format!("{host}: most servers will refuse it, since its certificate {distrust}"),
-                    "use a certificate from a public CA, with its chain (docs/tls.md)",
+                    "use a certificate from a public CA, with its chain (docs/configure/tls.md)",
                 ),
                 Err(error) => {
                     Finding::failed(check, format!("{host}: {error}"), "look at the log and at listen.s2s")

@@ -1,4 +1,4 @@
-//! The format of events: `docs/events.md`, and `priv/events.schema.json` for machines.
+//! The format of events: `docs/features/events.md`, and `priv/events.schema.json` for machines.
 
 use std::borrow::Cow;
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! The cluster's version rises by itself once all its servers and their database have been upgraded (docs/upgrade.md).
+//! The cluster's version rises by itself once all its servers and their database have been upgraded (docs/operate/upgrade.md).
 //!
 //! The leader sees to it. An operator can say so before the database is ready, and is told here what it waits for.
 

@@ -1,4 +1,4 @@
-//! Rooms: XEP-0045 and MUC Light (docs/design/rooms.md).
+//! Rooms: XEP-0045 and MUC Light (docs/development/design/rooms.md).
 //!
 //! ```text
 //!  entrance.rs -> replica/ --- requests ---> room/ on the owner node: decides, saves

@@ -1,5 +1,5 @@
 //! A node's part in a failover of its database: it agrees with the other nodes on one database, drops its caches when
-//! commits may have been lost, and is not ready while it cannot save (docs/design/failover.md).
+//! commits may have been lost, and is not ready while it cannot save (docs/development/design/failover.md).
 
 use std::sync::{Arc, LazyLock, Weak};
 use std::time::Duration;

@@ -1,4 +1,4 @@
-//! Refuses addresses that the previous release cannot read, until the upgrade is finished (docs/upgrade.md).
+//! Refuses addresses that the previous release cannot read, until the upgrade is finished (docs/operate/upgrade.md).
 
 use std::sync::{Arc, Weak};
 use std::time::Duration;

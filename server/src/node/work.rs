@@ -45,7 +45,7 @@ impl Node {
     }
 
     /// Ends the time in which servers of an earlier release may come back, once none was there for long enough
-    /// (docs/upgrade.md). Of several nodes whoever looks first does it.
+    /// (docs/operate/upgrade.md). Of several nodes whoever looks first does it.
     pub(super) async fn finish_upgrade(self: Arc<Self>) {
         let store = self.router.store.clone();
         while tokio::time::timeout(UPGRADE_LOOK_EVERY, self.until_asked_to_stop()).await.is_err() {

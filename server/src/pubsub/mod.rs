@@ -1,5 +1,5 @@
 //! PubSub (XEP-0060) on every account (PEP, XEP-0163) and at `pubsub.DOMAIN`. A *node* is a PubSub node in this folder, and
-//! a machine of the cluster is a *server*. docs/design/pubsub.md follows one publish.
+//! a machine of the cluster is a *server*. docs/development/design/pubsub.md follows one publish.
 //!
 //! `request` decides and commits, `events` tells, `views` shows nodes to clients that know older protocols.
 

@@ -1,4 +1,4 @@
-//! Push notifications (XEP-0357; docs/design/clients.md) for devices that are offline or do not respond.
+//! Push notifications (XEP-0357; docs/development/design/clients.md) for devices that are offline or do not respond.
 //!
 //! ```text
 //! a delivered message, rooms/, or the store -> news.rs -> due.rs: waits, retries -> filter.rs -> send.rs

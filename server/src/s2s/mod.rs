@@ -1,4 +1,4 @@
-//! Streams to and from other servers (docs/federation.md).
+//! Streams to and from other servers (docs/configure/federation.md).
 //!
 //! ```text
 //! router -> route -> route_task -> resolve -> connect --.

@@ -62,7 +62,7 @@ impl fmt::Display for SetupError {
             SetupError::Overridden(key) => write!(
                 f,
                 "the environment variable MEERKAT__{} overrides what setup writes: remove it, or configure the server by hand \
-                 (docs/tls.md)",
+                 (docs/configure/tls.md)",
                 key.to_uppercase().replace('.', "__")
             ),
             SetupError::OwnFile { file, settings } => write!(

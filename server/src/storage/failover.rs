@@ -1,4 +1,4 @@
-//! Databases that can be replaced under a running server, by a failover or a restore (docs/design/failover.md).
+//! Databases that can be replaced under a running server, by a failover or a restore (docs/development/design/failover.md).
 
 use std::fmt;
 use std::str::FromStr;

@@ -1,6 +1,6 @@
 //! How far the schema of a database is, and its finish.
 //!
-//! Servers of two releases may have one database for hours (docs/upgrade.md). So each step of the schema has an
+//! Servers of two releases may have one database for hours (docs/operate/upgrade.md). So each step of the schema has an
 //! additive part, which a starting server makes at once, and what a server of the release before could not live with,
 //! which waits until the step is finished.
 

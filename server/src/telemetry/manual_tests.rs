@@ -1,4 +1,4 @@
-//! The tables of docs/metrics.md are what the server says of its metrics.
+//! The tables of docs/reference/metrics.md are what the server says of its metrics.
 
 use std::fmt::Write;
 use std::path::Path;
@@ -39,20 +39,20 @@ const HEADINGS: [(&str, &[&str]); 6] = [
 /// `MEERKAT_WRITE_METRICS=1 tests/run --cargo test --workspace --lib telemetry::manual_tests` writes the tables anew.
 #[test]
 fn the_manual_shows_each_metric_as_the_server_describes_it() {
-    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/metrics.md");
-    let text = std::fs::read_to_string(&file).expect("docs/metrics.md");
+    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/reference/metrics.md");
+    let text = std::fs::read_to_string(&file).expect("docs/reference/metrics.md");
     let (begin, end) = ("<!-- metrics:begin -->\n", "<!-- metrics:end -->");
     let (before, rest) = text.split_once(begin).expect("the mark where the tables begin");
     let (shown, after) = rest.split_once(end).expect("the mark where they end");
     let tables = tables();
     if std::env::var_os("MEERKAT_WRITE_METRICS").is_some() {
-        std::fs::write(in_checkout("docs/metrics.md"), format!("{before}{begin}{tables}{end}{after}"))
+        std::fs::write(in_checkout("docs/reference/metrics.md"), format!("{before}{begin}{tables}{end}{after}"))
             .expect("written");
         return;
     }
     assert!(
         shown == tables,
-        "docs/metrics.md is not what the server says of its metrics. This writes it anew:\n\
+        "docs/reference/metrics.md is not what the server says of its metrics. This writes it anew:\n\
          MEERKAT_WRITE_METRICS=1 tests/run --cargo test --workspace --lib telemetry::manual_tests"
     );
 }

@@ -1,4 +1,4 @@
-//! Traces of stanzas (docs/tracing.md); `otlp.rs` sends them.
+//! Traces of stanzas (docs/operate/tracing.md); `otlp.rs` sends them.
 //!
 //! A trace's id is a hash of the stanza's header and of the time at which it came. Both travel with a stanza anyway, to
 //! other nodes and into the store, so that each node finds the trace by itself, days later too, and no format carries a

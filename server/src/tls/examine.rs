@@ -67,7 +67,7 @@ pub fn examine(settings: &config::Tls, hosts: &[Domain], data_dir: &Path, now: D
 /// None is configured: the server signs one itself.
 fn own(data_dir: &Path, now: Duration, provider: &CryptoProvider) -> Finding {
     let files = self_signed::files(data_dir);
-    let advice = "clients refuse it, or ask their users: enable [tls.acme], or name one from a CA under [[tls.certificates]] (docs/tls.md)";
+    let advice = "clients refuse it, or ask their users: enable [tls.acme], or name one from a CA under [[tls.certificates]] (docs/configure/tls.md)";
     let seen = if files.certificate.exists() {
         match files.load(provider) {
             Ok(certificate) => format!(

@@ -1,4 +1,4 @@
-"""docs/compose.md, on one stack."""
+"""docs/install/compose.md, on one stack."""
 import json
 import re
 import secrets
@@ -34,7 +34,7 @@ REFUSED = [
 
 class ComposeGuide:
     def __init__(self, workstation, terminal, internet):
-        self.guide = Guide(images.REPOSITORY / "docs/compose.md")
+        self.guide = Guide(images.REPOSITORY / "docs/install/compose.md")
         self.workstation, self.terminal, self.internet = workstation, terminal, internet
         self.settings = workstation.checkout / "docker/.env"
 

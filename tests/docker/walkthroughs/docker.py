@@ -1,4 +1,4 @@
-"""docs/docker.md, from top to bottom."""
+"""docs/install/docker.md, from top to bottom."""
 import re
 import tarfile
 import urllib.request
@@ -17,7 +17,7 @@ RECORD = re.compile(r"(?m)^ *(\S+\.\s+\d+\s+IN\s.*)$")
 
 class DockerGuide:
     def __init__(self, workstation, terminal, internet):
-        self.guide = Guide(images.REPOSITORY / "docs/docker.md")
+        self.guide = Guide(images.REPOSITORY / "docs/install/docker.md")
         self.checkout, self.terminal, self.internet = workstation.checkout, terminal, internet
         self.server = Container("meerkat", "meerkat")
         self.ca = internet.root_ca

@@ -2,6 +2,6 @@
 from pathlib import Path
 
 CHECKOUT = Path(__file__).resolve().parents[3]
-PAGE = CHECKOUT / "docs/install.md"
+PAGE = CHECKOUT / "docs/install/debian.md"
 # The section whose last block makes the release under test.
 BUILD = "Build the package"

@@ -1,4 +1,4 @@
-"""The ways through docs/install.md, each on a fresh machine. Arguments: ROOT RELEASE [SCENARIO...]."""
+"""The ways through docs/install/debian.md, each on a fresh machine. Arguments: ROOT RELEASE [SCENARIO...]."""
 import asyncio
 import contextlib
 import json

@@ -1,4 +1,4 @@
-//! The commands of docs/backup.md for PostgreSQL, as they stand there.
+//! The commands of docs/operate/backup.md for PostgreSQL, as they stand there.
 
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
@@ -12,11 +12,11 @@ use crate::server::{Said, Server, tool};
 
 /// The page's block of commands that has this word.
 fn commands(word: &str) -> String {
-    let page = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/backup.md");
-    let page = std::fs::read_to_string(page).expect("docs/backup.md");
+    let page = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/operate/backup.md");
+    let page = std::fs::read_to_string(page).expect("docs/operate/backup.md");
     let blocks = page.split("```sh\n").skip(1).filter_map(|rest| rest.split("```").next());
     let mut found = blocks.filter(|block| block.contains(word));
-    let block = found.next().unwrap_or_else(|| panic!("docs/backup.md has no commands with {word}"));
+    let block = found.next().unwrap_or_else(|| panic!("docs/operate/backup.md has no commands with {word}"));
     block.lines().map(str::trim).collect::<Vec<_>>().join("\n")
 }
 

@@ -1,4 +1,4 @@
-//! Changing the cookie (docs/cluster.md, "Changing the cookie").
+//! Changing the cookie (docs/operate/cluster.md, "Changing the cookie").
 
 use crate::client::Client;
 use crate::crowd::{Crowd, stop, until, up};

@@ -1,4 +1,4 @@
-//! Every disk of the cluster is lost, and the database is there (docs/cluster-recovery.md).
+//! Every disk of the cluster is lost, and the database is there (docs/operate/disaster-recovery.md).
 
 use meerkat_tests::failing_sync::FailingSync;
 

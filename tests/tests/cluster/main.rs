@@ -1,4 +1,4 @@
-//! Several real servers on one database: how they become one cluster, and how one leaves it (docs/cluster.md).
+//! Several real servers on one database: how they become one cluster, and how one leaves it (docs/operate/cluster.md).
 
 mod backup;
 mod collector;

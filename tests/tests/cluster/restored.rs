@@ -1,4 +1,4 @@
-//! A machine or a volume is set back to yesterday, and a node's folder with it (docs/cluster.md, "Names, ids and disks").
+//! A machine or a volume is set back to yesterday, and a node's folder with it (docs/operate/cluster.md, "Names, ids and disks").
 
 use std::process::Command;
 

@@ -1,4 +1,4 @@
-//! A stanza's life is one trace, on whatever nodes it is lived (docs/tracing.md).
+//! A stanza's life is one trace, on whatever nodes it is lived (docs/operate/tracing.md).
 
 use axum::http::StatusCode;
 

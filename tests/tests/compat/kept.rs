@@ -46,7 +46,7 @@ fn a_postgres_database_opens_whole() {
     }
 }
 
-/// From schema 15 on a node remembers its database, and takes a restored dump only when it is told to (docs/backup.md).
+/// From schema 15 on a node remembers its database, and takes a restored dump only when it is told to (docs/operate/backup.md).
 fn accept(url: &str) {
     let config = format!("[storage]\nmain = 'postgres'\n[storage.postgres]\nurl = '{url}'\n");
     let folder = Server::absent();

@@ -1,4 +1,4 @@
-//! Records that an earlier release would misread are refused until the upgrade is finished (docs/upgrade.md).
+//! Records that an earlier release would misread are refused until the upgrade is finished (docs/operate/upgrade.md).
 
 use std::path::Path;
 

@@ -1,5 +1,5 @@
 //! `meerkatctl doctor`, on real set-ups: one with which all is well, and others with which it is not
-//! (docs/doctor.md).
+//! (docs/operate/doctor.md).
 
 use std::net::TcpListener;
 use std::path::{Path, PathBuf};

@@ -1,4 +1,4 @@
-//! The checks of `meerkatctl doctor` that reach a running server by its DNS names (docs/doctor.md).
+//! The checks of `meerkatctl doctor` that reach a running server by its DNS names (docs/operate/doctor.md).
 
 use std::io::{BufRead, BufReader, Write};
 use std::net::TcpListener;
@@ -44,7 +44,7 @@ impl Deployment {
         }
     }
 
-    /// Everything that docs/install.md asks for when the domain's address belongs to a web site.
+    /// Everything that docs/install/debian.md asks for when the domain's address belongs to a web site.
     fn complete() -> Deployment {
         let mut deployment = Deployment { certificate_names: ALL_NAMES.to_vec(), ..Deployment::minimal() };
         for service in ["conference", "pubsub"] {

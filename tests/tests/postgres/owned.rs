@@ -37,7 +37,7 @@ const OWNED: [&str; 17] = [
     "waiting",
 ];
 /// Tables that are nobody's. What is in `outbox` is on its way to the event stream, and goes when it is there, or
-/// after `outbox.max_days` (docs/events.md).
+/// after `outbox.max_days` (docs/features/events.md).
 const OTHERS: [&str; 14] = [
     "account_removed",
     "cluster",

@@ -1,4 +1,4 @@
-//! Servers of two releases on one database (docs/upgrade.md), as only PostgreSQL has them: at the same time.
+//! Servers of two releases on one database (docs/operate/upgrade.md), as only PostgreSQL has them: at the same time.
 
 use std::time::Duration;
 

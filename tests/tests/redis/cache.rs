@@ -66,7 +66,7 @@ async fn redis_with_tls_and_a_password() {
 #[tokio::test]
 async fn a_user_with_no_more_rights_than_it_needs() {
     let server = RedisServer::start(Kind::Plain);
-    let manual = include_str!("../../../docs/redis.md");
+    let manual = include_str!("../../../docs/configure/redis.md");
     let needs =
         manual.split_once("on >PASSWORD ").and_then(|(_, rest)| rest.split_once('`')).expect("it is there").0;
     let user = |name, rights: &str| {

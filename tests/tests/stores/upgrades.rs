@@ -1,4 +1,4 @@
-//! A database that the first release made, and that servers of both releases use in turn (docs/upgrade.md). What the first
+//! A database that the first release made, and that servers of both releases use in turn (docs/operate/upgrade.md). What the first
 //! release does is done here by the SQL that it ran.
 
 use std::time::Duration;

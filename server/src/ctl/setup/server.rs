@@ -107,7 +107,7 @@ impl<'a> Server<'a> {
                 let spawned =
                     spawn(plan, options, &log).map_err(|error| SetupError::Start(error.to_string()))?;
                 console.say(&format!(
-                    "Started the server as process {}, with its log in {}. No service manager restarts it (docs/install.md)",
+                    "Started the server as process {}, with its log in {}. No service manager restarts it (docs/install/debian.md)",
                     spawned.id(),
                     log.display()
                 ))?;

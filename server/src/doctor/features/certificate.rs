@@ -22,7 +22,7 @@ pub fn judge(
     let obtain = match uses_files {
         true => format!("obtain a certificate that includes {name}, and list it in [[tls.certificates]]"),
         false => format!(
-            "obtain a certificate that includes {name} (docs/tls.md); with ACME, `meerkatctl certificate list` shows why there is none"
+            "obtain a certificate that includes {name} (docs/configure/tls.md); with ACME, `meerkatctl certificate list` shows why there is none"
         ),
     };
     // An untrusted chain hides a wrong name, which is the worse error.

@@ -7,7 +7,7 @@ const hasWebsocket = server.websocket && !(server.bosh && new URLSearchParams(lo
 // Pictures of other hosts would tell those hosts who reads them: they are shown only at a click.
 const ownHosts = [location.hostname, new URL(server.uploads).hostname];
 
-// Has the browser woken while this page is closed (docs/push.md).
+// Has the browser woken while this page is closed (docs/features/push.md).
 async function enablePush({ api }) {
   const { stx } = converse.env;
   const gateway = `push.${api.connection.get().domain}`;

@@ -97,7 +97,7 @@ async fn look(
 }
 
 fn refused(error: &StoreError) -> Finding {
-    let advice = "this node is not ready until storage.postgres.url leads to the current primary (docs/postgres-ha.md)";
+    let advice = "this node is not ready until storage.postgres.url leads to the current primary (docs/configure/postgres-ha.md)";
     Finding::failed(CHECK, error.reason(), advice)
 }
 

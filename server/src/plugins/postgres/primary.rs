@@ -1,4 +1,4 @@
-//! The primary that this node uses, through failovers and broken connections (docs/design/failover.md).
+//! The primary that this node uses, through failovers and broken connections (docs/development/design/failover.md).
 //!
 //! One task for each host of the URL (`monitor`) keeps a connection to it and decides which host is the *target*. All
 //! other connections lead to the target, and belong to an *epoch*: when the epoch ends they are dropped, whatever they

@@ -1,4 +1,4 @@
-//! The replication mode as `meerkatctl doctor` reports it (docs/postgres-ha.md).
+//! The replication mode as `meerkatctl doctor` reports it (docs/configure/postgres-ha.md).
 
 use sqlx::postgres::PgConnection;
 
@@ -62,7 +62,7 @@ fn finding(names: &str, commit: &str, standbys: usize, is_rds: bool) -> Finding 
         (true, _) => Finding::warning(
             CHECK,
             format!("asynchronous, standbys connected: {standbys}; {LOSS}"),
-            "enable synchronous replication (docs/postgres-ha.md)",
+            "enable synchronous replication (docs/configure/postgres-ha.md)",
         ),
     }
 }

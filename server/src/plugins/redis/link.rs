@@ -25,7 +25,7 @@ const CONNECT_LIMIT: Duration = Duration::from_secs(2);
 /// Commands on their way to a connection; more wait for these, within their time limit.
 const PIPELINE: usize = 1_024;
 const SLOTS: u16 = 16_384;
-/// All that is ever asked; docs/redis.md has it too.
+/// All that is ever asked; docs/configure/redis.md has it too.
 pub const RIGHTS: &str = "+info +ping +select +scan +script|load +evalsha +eval +cluster|slots +time +get +set +del \
     +hget +hset +hdel +hexists +hgetall +hincrby +hlen +hmget +pexpire";
 

@@ -1,4 +1,4 @@
-//! Routes: the ways to other servers and to components (docs/design/routes.md).
+//! Routes: the ways to other servers and to components (docs/development/design/routes.md).
 //!
 //! A route is an account, which owns the stanzas that wait, and a claim in the session table, by which one node sends
 //! them. This file finds that node. Sockets are those of `s2s` and `component`.

@@ -1,5 +1,5 @@
 //! Servers of the released version and of today's are one cluster on one database: they are upgraded one by one, go back one
-//! by one, and are upgraded for good. Then the upgrade is finished, and the released version is refused (docs/upgrade.md).
+//! by one, and are upgraded for good. Then the upgrade is finished, and the released version is refused (docs/operate/upgrade.md).
 
 use std::path::Path;
 use std::time::{Duration, Instant};
