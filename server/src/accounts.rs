@@ -26,16 +26,16 @@ use parking_lot::Mutex;
 use tokio::time::Instant;
 use xmpp_core::{BareJid, Jid};
 
+use crate::config::{Archiving, Config};
+use crate::future::Fut;
+use crate::router::hooks::Answer;
+use crate::storage::push::{self, PushDevice, PushRecord};
+use crate::storage::{AccountNumber, RosterChange, RosterVersion, Store, StoreError};
 pub use change::Change;
 pub use contacts::{Contact, Contacts};
 use preferences::Preferences;
 use privacy::{Privacy, Traffic};
 use shared::{Found, SharedAccounts, Stamp};
-
-use crate::config::{Archiving, Config};
-use crate::router::hooks::Answer;
-use crate::storage::push::{self, PushDevice, PushRecord};
-use crate::storage::{AccountNumber, Fut, RosterChange, RosterVersion, Store, StoreError};
 
 const SHARDS: usize = 16;
 /// Invalidations are counted apart for so many parts of all addresses.

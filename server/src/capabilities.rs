@@ -11,24 +11,17 @@ use ahash::{HashMap, RandomState};
 use cluster::SessionId;
 use lru::LruCache;
 use parking_lot::Mutex;
-use xmpp_core::Element;
 
+use crate::router::hooks::ClientFeatures;
 use crate::session::Session;
 
 /// A disco answer that is longer is not kept: those of today's clients have 3 000 bytes.
 pub const INFO_MAX_BYTES: usize = 16 * 1024;
 
-/// What one kind of client can do.
-#[derive(Debug, PartialEq, Eq)]
-pub struct Info {
-    /// Sorted.
-    features: Box<[Box<str>]>,
-}
-
 /// Two plain locks, held for a look-up each.
 pub struct Capabilities {
     /// Verified, by the name of the hash function and its value.
-    known: Mutex<LruCache<Arc<str>, Arc<Info>, RandomState>>,
+    known: Mutex<LruCache<Arc<str>, Arc<ClientFeatures>, RandomState>>,
     /// What each session of this node said last.
     sessions: Mutex<HashMap<SessionId, Said>>,
 }
@@ -36,7 +29,7 @@ pub struct Capabilities {
 struct Said {
     key: Arc<str>,
     /// Once it is known. A session keeps what it can do while the cache forgets.
-    info: Option<Arc<Info>>,
+    info: Option<Arc<ClientFeatures>>,
 }
 
 /// What is to be done about a presence's capabilities.
@@ -46,26 +39,6 @@ pub enum Heard {
     Settled,
     /// Nobody has verified them yet.
     New,
-}
-
-impl Info {
-    /// Of a `<query/>` of disco#info.
-    pub fn new(query: &Element) -> Info {
-        let features = query.elements().filter(|element| element.name() == "feature");
-        let mut features: Vec<Box<str>> =
-            features.filter_map(|feature| feature.attribute("var")).map(Box::from).collect();
-        features.sort_unstable();
-        features.dedup();
-        Info { features: features.into() }
-    }
-
-    pub fn has(&self, feature: &str) -> bool {
-        self.features.binary_search_by(|known| (**known).cmp(feature)).is_ok()
-    }
-
-    pub fn features(&self) -> impl Iterator<Item = &str> {
-        self.features.iter().map(|feature| &**feature)
-    }
 }
 
 impl Capabilities {
@@ -79,7 +52,7 @@ impl Capabilities {
     }
 
     /// What the session's client can do; `None` while that is not known.
-    pub fn of(&self, session: SessionId) -> Option<Arc<Info>> {
+    pub fn of(&self, session: SessionId) -> Option<Arc<ClientFeatures>> {
         let mut sessions = self.sessions.lock();
         let said = sessions.get_mut(&session)?;
         if said.info.is_none() {
@@ -93,7 +66,7 @@ impl Capabilities {
         self.known.lock().cap().get()
     }
 
-    pub fn find(&self, key: &str) -> Option<Arc<Info>> {
+    pub fn find(&self, key: &str) -> Option<Arc<ClientFeatures>> {
         self.known.lock().get(key).cloned()
     }
 
@@ -110,12 +83,12 @@ impl Capabilities {
     }
 
     /// Verified: true for whoever announces it.
-    pub fn learn(&self, key: &Arc<str>, info: Arc<Info>) {
+    pub fn learn(&self, key: &Arc<str>, info: Arc<ClientFeatures>) {
         self.known.lock().put(key.clone(), info);
     }
 
     /// Not verifiable: true of this session alone, while it announces it.
-    pub fn learn_of(&self, session: SessionId, key: &str, info: Arc<Info>) {
+    pub fn learn_of(&self, session: SessionId, key: &str, info: Arc<ClientFeatures>) {
         if let Some(said) = self.sessions.lock().get_mut(&session)
             && *said.key == *key
         {
@@ -131,13 +104,15 @@ impl Capabilities {
 
 #[cfg(test)]
 mod tests {
+    use xmpp_core::Element;
+
     use super::*;
 
     #[test]
     fn features_are_found() {
         let feature = |var: &str| Element::new("feature", xmpp_core::ns::DISCO_INFO).attr("var", var);
         let query = Element::new("query", xmpp_core::ns::DISCO_INFO).child(feature("b")).child(feature("a"));
-        let info = Info::new(&query);
+        let info = ClientFeatures::new(&query);
         assert!(info.has("a") && info.has("b") && !info.has("c"));
         assert_eq!(info.features().collect::<Vec<_>>(), ["a", "b"]);
     }

@@ -4,7 +4,10 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use tokio::time::Instant;
 
-use crate::storage::Millis;
+/// Milliseconds since 1970-01-01T00:00:00Z.
+pub type Millis = u64;
+
+pub const DAY: Millis = 24 * 60 * 60 * 1000;
 
 #[derive(Debug, Clone, Copy)]
 pub enum Clock {

@@ -6,10 +6,12 @@ use std::sync::Arc;
 use xmpp_core::forms::Submitted;
 use xmpp_core::{Element, StanzaError, ns};
 
+use crate::clock::Millis;
+use crate::future::Fut;
 use crate::module_registry::{Identity, info};
 use crate::router::Router;
 use crate::router::hooks::{Iq, IqResult};
-use crate::storage::{AccountNumber, Fut, MessageId, Millis};
+use crate::storage::{AccountNumber, MessageId};
 
 /// A form may be answered for so long.
 const SESSION: Millis = 600_000;

@@ -2,6 +2,7 @@
 //!
 //! A device's item has no secret: a token is an HMAC of the item's nonce, by a key that is not in the database.
 
+pub mod push;
 mod record;
 
 use std::sync::{Arc, Weak};
@@ -14,17 +15,17 @@ use xmpp_core::sasl::{AuthError, Mechanism, TokenProof};
 use xmpp_core::stream::{Inline, UserAgent};
 use xmpp_core::{BareJid, Element, date, ns};
 
+use crate::clock::{DAY, Millis};
 use crate::config::Config;
 use crate::directory::Directory;
-use crate::retention::DAY;
 use crate::router::Router;
+use crate::storage::device_mark::{MARK_CHARACTERS, mark_in};
 use crate::storage::records::{Collection, decode};
-use crate::storage::{AccountNumber, Millis, StoreError};
+use crate::storage::{AccountNumber, StoreError};
 use record::Token;
 pub use record::{Device, Grant};
 
 const COLLECTION: &str = "device";
-const MARK_CHARACTERS: usize = 12;
 /// Accounts that are read at a time.
 const PAGE: usize = 256;
 
@@ -177,7 +178,7 @@ impl Devices {
         let left = device.password.is_some().then(|| Device { current: None, next: None, ..device.clone() });
         collection(&router, owner).update(mark, |stored| stored.clone_from(&left)).await?;
         tracing::info!(%jid, device = mark, "a device was revoked");
-        crate::push::change(&router, jid, owner, &|record| {
+        push::change(&router, jid, owner, &|record| {
             record.remove(|known| mark_in(&known.device.resource) == Some(mark))
         })
         .await?;
@@ -233,12 +234,6 @@ impl Devices {
     fn router(&self) -> Result<Arc<Router>, StoreError> {
         self.router.upgrade().ok_or_else(StoreError::server_stopped)
     }
-}
-
-/// A resource is `TAG/MARK` or `MARK`; a page's further tabs have a character more.
-pub fn mark_in(resource: &str) -> Option<&str> {
-    let last = resource.rsplit('/').next().filter(|last| last.len() <= MARK_CHARACTERS + 1)?;
-    last.get(..MARK_CHARACTERS).filter(|mark| mark.bytes().all(|byte| byte.is_ascii_hexdigit()))
 }
 
 /// On whatever node.

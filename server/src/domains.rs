@@ -6,10 +6,11 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 
+use crate::clock::Millis;
 use crate::config::Secret;
 use crate::router::Router;
 use crate::sealed::Sealed;
-use crate::storage::{Millis, Store, StoreError, Write};
+use crate::storage::{Store, StoreError, Write};
 
 const COLLECTION: &str = "domain";
 /// All of them together, with their certificates.

@@ -10,8 +10,8 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use tokio::time::Instant;
 
-use crate::clock::Clock;
-use crate::storage::{Millis, Store, StoreError, Write};
+use crate::clock::{Clock, Millis};
+use crate::storage::{Store, StoreError, Write};
 
 /// A restart, or a clock that is set right, is no leap: nothing expires by the hour that is missed afterwards.
 const LEAP: Millis = 60 * 60 * 1000;

@@ -5,19 +5,18 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use arc_swap::ArcSwap;
-use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 use xmpp_core::{BareJid, Stanza, StanzaError, Type, ns};
 
+use crate::clock::{DAY, Millis};
 use crate::config::{Config, DirectoryKind};
-use crate::percent;
 use crate::random::random_id;
-use crate::retention::DAY;
 use crate::router::peers::NodeCommand;
 use crate::router::{Router, stanza_error};
+use crate::storage::invites::Invite;
 use crate::storage::records::Collection;
 use crate::storage::subscription::Verb;
-use crate::storage::{Millis, RosterLimits, Store, StoreError, Write};
+use crate::storage::{RosterLimits, Store, StoreError, Write};
 use crate::uploads::Uploads;
 
 const COLLECTION: &str = "invite";
@@ -31,21 +30,6 @@ pub struct Invites {
     uploads: Arc<Uploads>,
     /// The end of the last invitation that makes an account, as far as this node has read.
     open_until: AtomicU64,
-}
-
-#[derive(Clone, Default, Serialize, Deserialize)]
-pub struct Invite {
-    pub domain: String,
-    /// `None`: an operator's.
-    pub inviter: Option<BareJid>,
-    /// Kept free for it.
-    pub username: Option<String>,
-    /// It makes an account; it makes the invited and the inviter contacts.
-    pub registers: bool,
-    pub subscribes: bool,
-    pub expires: Millis,
-    /// Those that are left.
-    pub uses: u32,
 }
 
 pub struct Link {
@@ -233,29 +217,6 @@ impl Invites {
         };
         if let Err(error) = Box::pin(router.change_rosters(&[from.clone(), to.clone()], write)).await {
             tracing::info!(%from, %to, %error, "an invitation has made no contact");
-        }
-    }
-}
-
-impl Invite {
-    pub fn is_open(&self, now: Millis) -> bool {
-        self.uses > 0 && self.expires > now
-    }
-
-    pub fn reserves(&self, jid: &BareJid) -> bool {
-        self.domain == jid.domain() && self.username.as_deref() == jid.local()
-    }
-
-    /// XEP-0445 section 2.
-    pub fn uri(&self, token: &str) -> String {
-        let domain = percent::encode(&self.domain);
-        let may_register = if self.registers { ";ibr=y" } else { "" };
-        match (&self.username, self.inviter.as_ref().and_then(BareJid::local).filter(|_| self.subscribes)) {
-            (Some(name), _) => format!("xmpp:{}@{domain}?register;preauth={token}", percent::encode(name)),
-            (None, Some(inviter)) => {
-                format!("xmpp:{}@{domain}?roster;preauth={token}{may_register}", percent::encode(inviter))
-            }
-            (None, None) => format!("xmpp:{domain}?register;preauth={token}"),
         }
     }
 }

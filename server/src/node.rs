@@ -15,11 +15,6 @@ mod start_error;
 mod transfer_tests;
 mod work;
 
-pub use crate::router::peers::NodeCommand;
-pub use draining::Drained;
-pub use ports::Listening;
-pub use start_error::StartError;
-
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -32,6 +27,7 @@ use tokio::time::Instant;
 
 use crate::accounts::Accounts;
 use crate::acme::{Acme, SealKeys};
+use crate::bytestreams::Proxy;
 use crate::c2s::C2s;
 use crate::clock::Clock;
 use crate::cold::Cold;
@@ -40,20 +36,20 @@ use crate::config::{Config, MainStore, NodeName};
 use crate::directory::Directory;
 use crate::events::Events;
 use crate::expiry::ExpiryClock;
+use crate::future::Fut;
 use crate::http::Http;
 use crate::invites::Invites;
-use crate::job_lease;
 use crate::membership::{Membership, Opening};
 use crate::modules::{self, Parts};
 use crate::muc::Rooms;
-use crate::plugins;
 use crate::pubsub::Pubsub;
 use crate::push::Push;
+pub use crate::router::peers::NodeCommand;
 use crate::router::peers::{Drain, PeerReceiver};
 use crate::router::{Router, StanzaIds};
 use crate::s2s::S2s;
-use crate::socks5::Proxy;
-use crate::storage::{Fut, Job, Store};
+use crate::socks5::Socks5;
+use crate::storage::{Job, Store};
 use crate::streams::admission::Admission;
 use crate::telemetry::health::{Condition, Health};
 use crate::telemetry::labels::Queue;
@@ -61,9 +57,13 @@ use crate::telemetry::metrics::Metrics;
 use crate::telemetry::traces::Tracer;
 use crate::tls::{Tls, Trust};
 use crate::uploads::{PublicUrl, Uploads};
+use crate::{job_lease, plugins};
+pub use draining::Drained;
 use monitoring::Monitoring;
 use parts::{Shared, cold, devices, directory, domains, events, plan, push, shared_key, uploads};
+pub use ports::Listening;
 use settings::Sources;
+pub use start_error::StartError;
 
 /// What clients may take to close their connections when the server stops.
 const LAST_READS: Duration = Duration::from_secs(1);
@@ -78,7 +78,7 @@ pub struct Node {
     pub rooms: Arc<Rooms>,
     pub pubsub: Arc<Pubsub>,
     push: Arc<Push>,
-    proxy: Arc<Proxy>,
+    socks5: Arc<Socks5>,
     pub uploads: Arc<Uploads>,
     /// Over the store, where there are cold files or may be.
     pub cold: Option<Arc<Cold>>,
@@ -166,6 +166,7 @@ impl Node {
     }
 
     async fn open_now(mut config: Config, data_dir: &Path) -> Result<Arc<Node>, StartError> {
+        config.storage.choose_main(data_dir, plugins::tools::sqlite_has_data);
         config.settle(data_dir.to_owned());
         make_data_dir(data_dir)?;
         let metrics = Arc::new(Metrics::default());
@@ -279,6 +280,7 @@ impl Node {
         let trust = Trust::new(config.s2s.ca.as_deref()).map_err(StartError::Authorities)?;
         let s2s =
             S2s::new(router.clone(), tls.clone(), trust, &shared_key::<32>(&store, "s2s.dialback").await?);
+        let socks5 = Arc::new(Socks5::new(parts.proxy, &config, router.metrics.clone()));
         store_is_well.good();
         let node = Node {
             candidacy: router.cluster.next_session(),
@@ -291,7 +293,7 @@ impl Node {
             rooms,
             pubsub,
             push: parts.push,
-            proxy: parts.proxy,
+            socks5,
             uploads,
             cold,
             events,

@@ -59,7 +59,7 @@ pub fn main() -> ExitCode {
         }
     };
     let data_dir = config::data_dir(arguments.data.as_deref(), &environment, &config);
-    config.storage.choose_main(&data_dir);
+    config.storage.choose_main(&data_dir, crate::plugins::tools::sqlite_has_data);
     if arguments.check {
         return match check::report(&config, file.as_deref(), &data_dir) {
             Err(error) if error.kind() != ErrorKind::BrokenPipe => {

@@ -1,25 +1,16 @@
 //! What archives keep for how long: once a day the oldest messages go that are older than
 //! `modules.mam.retention_days`, a slice at a time. One server does it for all that share a store.
 
-use std::time::Duration;
-
 use xmpp_core::BareJid;
 
+use crate::clock::{DAY, Millis};
 use crate::config::Config;
 use crate::job_lease::JobLease;
 use crate::storage::archive::{Keep, Tended};
-use crate::storage::{Account, AccountNumber, Millis, Store, StoreError, Write, Written};
-
-pub const DAY: Millis = 24 * 60 * 60 * 1000;
-/// Behind a start others have more to do.
-pub const AFTER_START: Duration = Duration::from_secs(60);
-pub const EVERY: Duration = Duration::from_millis(DAY);
-pub const AFTER_ERROR: Duration = Duration::from_secs(15 * 60);
+use crate::storage::{AccountNumber, AccountPager, Store, StoreError, Write, Written};
 
 /// Entries that one write deletes: a few milliseconds, between which others are served.
 const SLICE: u32 = 256;
-/// Accounts that are read from the store at one time.
-const ACCOUNTS: usize = 200;
 
 /// A store that drops months keeps them until nobody needs the whole of them. Where that is the domain that keeps
 /// its archives longest, it keeps them up to a month longer, which is not much of so many days; what is not dropped
@@ -42,7 +33,7 @@ pub async fn keep(turn: &mut JobLease, config: &Config, now: Millis) -> Result<u
         let Some(days) = config.retention_days(host).at_most() else { continue };
         let by_months = store.drops_months() && days >= MONTHS_FROM_DAYS && Some(days) == longest(config);
         let before = now.saturating_sub(days.saturating_mul(DAY) + if by_months { MONTHS_LEFT } else { 0 });
-        let mut accounts = Accounts::of(&*store, &domain);
+        let mut accounts = AccountPager::of(&*store, &domain);
         accounts.last = resumed.clone().filter(|_| is_resumed(&domain));
         while let Some(account) = accounts.next().await? {
             loop {
@@ -63,7 +54,7 @@ pub async fn keep(turn: &mut JobLease, config: &Config, now: Millis) -> Result<u
 pub async fn tend(turn: &mut JobLease, config: &Config, now: Millis) -> Result<Tended, StoreError> {
     let Some(lease) = turn.take().await? else { return Ok(Tended::default()) };
     let before = longest(config).map(|days| now.saturating_sub(days.saturating_mul(DAY)));
-    // Accounts of routes have no archive for which a month would have to stay.
+    // AccountPager of routes have no archive for which a month would have to stay.
     let domains = domains(config)
         .into_iter()
         .map(|(_, domain)| domain)
@@ -101,32 +92,6 @@ pub async fn purge(store: &dyn Store, owner: AccountNumber, before: Millis) -> R
 
 fn slice(owner: AccountNumber, before: Millis) -> Write {
     Write::PurgeArchive { owner, before, limit: SLICE }
-}
-
-/// The accounts of a domain, one after the other.
-pub struct Accounts<'a> {
-    store: &'a dyn Store,
-    domain: &'a str,
-    page: std::vec::IntoIter<Account>,
-    last: Option<BareJid>,
-}
-
-impl<'a> Accounts<'a> {
-    pub fn of(store: &'a dyn Store, domain: &'a str) -> Accounts<'a> {
-        Accounts { store, domain, page: Vec::new().into_iter(), last: None }
-    }
-
-    pub async fn next(&mut self) -> Result<Option<Account>, StoreError> {
-        if self.page.len() == 0 {
-            let page = self.store.accounts(self.domain, self.last.as_ref(), ACCOUNTS).await?;
-            self.page = page.into_iter();
-        }
-        let next = self.page.next();
-        if let Some(account) = &next {
-            self.last = Some(account.jid.clone());
-        }
-        Ok(next)
-    }
 }
 
 #[cfg(test)]

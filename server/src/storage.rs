@@ -5,17 +5,21 @@
 //! lets an embedded store be replicated later. Plugins depend on this module and on nothing else of
 //! the server; modules see the traits and never a plugin.
 
+mod account_pager;
 pub mod archive;
 pub mod authenticator;
 pub mod blobs;
 pub mod cache;
 pub mod cold;
+pub mod device_mark;
 pub mod doubt;
 pub mod events;
 pub mod failover;
 pub mod files;
 pub mod finding;
 pub mod inbox;
+pub mod invites;
+pub mod jobs;
 pub mod leases;
 pub mod nodes;
 pub mod numbers;
@@ -31,7 +35,6 @@ pub mod schema;
 pub mod subscription;
 pub mod write;
 
-use std::pin::Pin;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -41,6 +44,9 @@ use tokio::time::Instant;
 use xmpp_core::sasl::ScramSecret;
 use xmpp_core::{BareJid, Jid};
 
+use crate::clock::Millis;
+use crate::future::Fut;
+pub use account_pager::AccountPager;
 pub use archive::{Archive, RemoteJidHash, Verified};
 pub use blobs::{
     Around, Arrival, ArrivalPage, BlobKind, BlobName, BlobPlace, Blobs, Content, PutError, Shown, Usage,
@@ -50,7 +56,6 @@ pub use cold::{Candidate, Catalogue, ColdChange, ColdFile, ColdPart, ColdUsage};
 pub use doubt::Doubt;
 pub use failover::{Failover, Lineage, Mismatch};
 pub use files::{File, FileQuota, Files};
-pub use finding::{Finding, Level};
 pub use leases::{Job, Lease, Leases};
 pub use nodes::{ClusterRow, NodeRow, NodeState, Nodes};
 pub use observer::{Crowded, InState, Operation, Plugin, Pooled, StoreObserver, Unwatched, watched};
@@ -61,13 +66,7 @@ pub use roster::{Roster, RosterChange, RosterItem, RosterLimits, RosterVersion, 
 pub use schema::{Finish, SchemaStatus, Upgrade};
 pub use write::{Write, Written};
 
-/// A future on the heap, for traits; and for functions that other programs call rarely, whose code would else be compiled
-/// in each of them.
-pub type Fut<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 pub type StoreFut<'a, T> = Fut<'a, Result<T, StoreError>>;
-
-/// Milliseconds since 1970-01-01T00:00:00Z.
-pub type Millis = u64;
 
 /// An owner of messages. Never given to another account, not even after the first is removed
 /// (a new account of the same name must not inherit what waited for the old one).

@@ -12,6 +12,7 @@ use cluster::{Boot, Cluster, SingleNode};
 use xmpp_core::{BareJid, Jid, Stanza};
 
 use crate::accounts::Accounts;
+use crate::bytestreams::Proxy;
 use crate::clock::Clock;
 use crate::config::Config;
 use crate::devices::Devices;
@@ -27,7 +28,6 @@ use crate::push::Push;
 use crate::push::gateway::{Gateway, webpush};
 use crate::router::{self, Domains, Handled, Router, StanzaIds};
 use crate::session::{ClientConnection, End, MailboxBounds, Session};
-use crate::socks5::Proxy;
 use crate::storage::{AccountNumber, RosterItem, Store, Subscription, Users, Write, Written};
 use crate::telemetry::metrics::Metrics;
 use crate::uploads::{BlobStores, Uploads};

@@ -25,18 +25,18 @@ use std::time::Duration;
 
 use arc_swap::ArcSwap;
 use aws_lc_rs::hmac;
-use direct_uploads::NOTICED_AT_ONCE;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 
-use crate::clock::Clock;
+use crate::clock::{Clock, DAY, Millis};
 use crate::config::{Config, Limit};
 use crate::expiry::ExpiryClock;
+use crate::local_origin::LocalOrigin;
 use crate::percent;
 use crate::storage::*;
-
 pub use blob_stores::BlobStores;
-pub use public_url::{LocalOrigin, PublicUrl};
+use direct_uploads::NOTICED_AT_ONCE;
+pub use public_url::PublicUrl;
 pub use request::{SlotError, SlotRequest, Terms};
 pub use titles::{disposition, is_media_type};
 
@@ -44,7 +44,6 @@ pub use titles::{disposition, is_media_type};
 pub const UPLOAD_TIME: Duration = Duration::from_secs(3600);
 /// A URL where a file is read without us lasts so long.
 const READ_TIME: Duration = Duration::from_secs(300);
-const DAY: Millis = 24 * 60 * 60 * 1000;
 
 pub struct Uploads {
     store: Arc<dyn Store>,

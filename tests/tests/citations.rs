@@ -11,7 +11,8 @@ const CITATION: &str = "delivery: ";
 
 #[test]
 fn each_promise_that_is_cited_stands_in_the_page_and_each_of_the_page_is_cited() {
-    let page = fs::read_to_string(root().join("docs/reference/delivery.md")).expect("docs/reference/delivery.md");
+    let page =
+        fs::read_to_string(root().join("docs/reference/delivery.md")).expect("docs/reference/delivery.md");
     let promises: BTreeSet<&str> = page.lines().filter_map(|line| line.strip_prefix("### ")).collect();
     assert!(promises.len() > 20, "a promise is a heading of the third level: {promises:?}");
     let mut cited = BTreeSet::new();
@@ -60,7 +61,8 @@ fn pages_and_files_that_are_referred_to_are_there() {
 /// An operator looks for the words that he sees: the first column has them as the code says them, and `...` for what differs.
 #[test]
 fn what_the_troubleshooting_page_quotes_is_what_the_code_says() {
-    let page = fs::read_to_string(root().join("docs/operate/troubleshooting.md")).expect("docs/operate/troubleshooting.md");
+    let page = fs::read_to_string(root().join("docs/operate/troubleshooting.md"))
+        .expect("docs/operate/troubleshooting.md");
     // Long texts go on over line ends.
     let code = texts(&["rs"]).into_iter().filter(|(file, _)| !file.contains("test"));
     let code: Vec<String> = code.map(|(_, text)| text.replace("\\ ", "").replace("\\\"", "\"")).collect();

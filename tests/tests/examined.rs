@@ -7,7 +7,7 @@ use meerkat_tests::redis::{Kind, RedisServer};
 use meerkat_tests::s3::S3Server;
 use server::config::{Config, Secret, parse};
 use server::plugins::examine;
-use server::storage::{Finding, finding::Level};
+use server::storage::finding::{Finding, Level};
 use tempfile::TempDir;
 
 /// The findings about one of the services.

@@ -7,8 +7,9 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Jid};
 
+use crate::clock::Millis;
 use crate::storage::records::Collection;
-use crate::storage::{AccountNumber, Millis, Store, StoreError};
+use crate::storage::{AccountNumber, Store, StoreError};
 
 const COLLECTION: &str = "spam reports";
 const KEY: &str = "reports";

@@ -26,21 +26,21 @@ use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::time::{sleep, timeout};
 
-pub use error::AcmeError;
-pub use record::Request;
-pub use seal_keys::SealKeys;
-pub use status::{OrderStatus, Phase};
-pub use transport::terms_of_service;
-
+use crate::clock::Millis;
 use crate::config::Config;
 use crate::job_lease::{ASK_EVERY, JobLease};
 use crate::router::Router;
 use crate::router::peers::NodeCommand;
-use crate::storage::{Millis, StoreError};
+use crate::storage::StoreError;
 use crate::tls::Tls;
+pub use error::AcmeError;
 use names::Wanted;
+pub use record::Request;
 use record::{Record, Records};
 use renewal::Renewal;
+pub use seal_keys::SealKeys;
+pub use status::{OrderStatus, Phase};
+pub use transport::terms_of_service;
 
 /// A node that does not confirm a new certificate in this time finds it within [`ASK_EVERY`].
 const ANNOUNCE_TIMEOUT: Duration = Duration::from_secs(3);

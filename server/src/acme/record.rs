@@ -7,11 +7,12 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 
 use super::AcmeError;
+use crate::clock::Millis;
 use crate::config::Secret;
 use crate::router::Router;
 use crate::sealed::Sealed;
+use crate::storage::StoreError;
 use crate::storage::records::Collection;
-use crate::storage::{Millis, StoreError};
 
 /// By domain.
 const CERTIFICATES: &str = "certificate";

@@ -13,9 +13,10 @@ use super::names::Wanted;
 use super::record::{Omission, OpenOrder, OrderRequest, Record, Request};
 use super::transport::Transport;
 use super::{Acme, AcmeError, account, order, schedule};
+use crate::clock::Millis;
 use crate::config::{self, Config, Secret};
 use crate::dns::Zone;
-use crate::storage::{Millis, StoreError};
+use crate::storage::StoreError;
 use crate::tls::pem;
 
 /// How often one attempt continues after a refused nonce or an unknown account.

@@ -3,8 +3,7 @@
 
 use std::ops::Range;
 
-use crate::retention::DAY;
-use crate::storage::Millis;
+use crate::clock::{DAY, Millis};
 
 pub const MINUTE: Millis = 60_000;
 pub const HOUR: Millis = 60 * MINUTE;

@@ -7,7 +7,7 @@ use xmpp_core::date::format_utc;
 
 use super::names::Wanted;
 use super::record::Record;
-use crate::storage::Millis;
+use crate::clock::Millis;
 
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]

@@ -14,9 +14,9 @@ use instant_acme::{BodyWrapper, BytesResponse, Error, Problem};
 
 use super::AcmeError;
 use super::error::describe;
+use crate::clock::Millis;
 use crate::config;
 use crate::http_client::HttpClient;
-use crate::storage::Millis;
 
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(30);
 const MAX_BODY_BYTES: usize = 1 << 20;

@@ -12,9 +12,9 @@ use super::connection::Output;
 use super::protocol::{Code, Refusal};
 use super::{Admin, Command, service_administration};
 use crate::commands::{Commands, Completed, Offered};
+use crate::future::Fut;
 use crate::router::hooks::Iq;
 use crate::router::{Router, wait};
-use crate::storage::Fut;
 
 const FORM_TYPE: &str = "urn:meerkat:ctl";
 /// Categories, and single commands. None of them stops a server, changes a cluster or reads a file; a new category is not

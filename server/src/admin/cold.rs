@@ -8,8 +8,8 @@ use xmpp_core::date::format_utc;
 use super::mam::time;
 use super::protocol::{Code, Refusal};
 use super::{Admin, Answer, done};
+use crate::clock::DAY;
 use crate::cold::{Cold, Moved};
-use crate::retention::DAY;
 use crate::storage::Job;
 
 #[derive(Serialize, Deserialize, clap::Subcommand)]

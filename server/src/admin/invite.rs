@@ -8,7 +8,7 @@ use super::account::domain_name;
 use super::connection::Output;
 use super::protocol::{Code, Refusal};
 use super::{Admin, Answer, done, listed, refusals};
-use crate::invites::Invite;
+use crate::storage::invites::Invite;
 
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]

@@ -10,10 +10,11 @@ use super::cold::ColdCommand;
 use super::connection::Output;
 use super::protocol::{Code, Refusal};
 use super::{Admin, Answer, done, listed, refusals};
+use crate::clock::{DAY, Millis};
 use crate::directory::DirectoryError;
-use crate::retention::{self, Accounts, DAY};
+use crate::retention;
 use crate::storage::archive::{End, Filter};
-use crate::storage::{Account, AccountNumber, Millis, Store, StoreError, Verified};
+use crate::storage::{Account, AccountNumber, AccountPager, Store, StoreError, Verified};
 
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
@@ -136,7 +137,7 @@ async fn purge(admin: &Admin, arguments: Purge) -> Answer {
         }
         (Some(domain), None) => {
             let domain = served(admin, domain)?;
-            let (mut accounts, mut messages) = (Accounts::of(store, &domain), 0);
+            let (mut accounts, mut messages) = (AccountPager::of(store, &domain), 0);
             while let Some(account) = accounts.next().await? {
                 messages += purge_one(store, account.number, before, arguments.dry_run).await?;
             }
@@ -185,7 +186,7 @@ async fn count(admin: &Admin, arguments: Count, output: &mut Output) -> Answer {
         None => admin.node.config().general.hosts.iter().map(|host| host.as_str().to_owned()).collect(),
     };
     for domain in domains {
-        let (mut accounts, mut all) = (Accounts::of(store, &domain), 0);
+        let (mut accounts, mut all) = (AccountPager::of(store, &domain), 0);
         while let Some(account) = accounts.next().await? {
             let messages = of(account.number).await?;
             all += messages;

@@ -13,7 +13,8 @@ use super::{Admin, Answer, done, listed, refusals};
 use crate::directory::DirectoryError;
 use crate::node::shared_directories::SharedDirectory;
 use crate::storage::blobs::try_out;
-use crate::storage::{AccountNumber, File, Level, StoreError};
+use crate::storage::finding::Level;
+use crate::storage::{AccountNumber, File, StoreError};
 
 /// Rows that are read from the store at one time.
 const PAGE: usize = 200;

@@ -69,7 +69,8 @@ pub fn welcome(node: &Node, listening: &Listening, socket: &Path) -> String {
     let stop = if std::io::stdout().is_terminal() { " Ctrl-C stops the server." } else { "" };
     let _ = writeln!(text, "Then log in as juliet@{domain} with any XMPP client.{stop}");
     if is_local {
-        let _ = writeln!(text, "To serve a real domain, run `meerkatctl setup DOMAIN` (docs/install/debian.md).");
+        let _ =
+            writeln!(text, "To serve a real domain, run `meerkatctl setup DOMAIN` (docs/install/debian.md).");
     }
     text
 }

@@ -10,11 +10,12 @@ use std::sync::Arc;
 use xmpp_core::{BareJid, Element, Jid, Stanza, StanzaError, date, ns};
 
 use crate::config::Mam;
+use crate::future::Fut;
 use crate::router::hooks::{Iq, IqResult};
 use crate::router::{Router, stanza_error};
 use crate::session::{Delivery, Put, Session};
+use crate::storage::AccountNumber;
 use crate::storage::archive::{End, Filter};
-use crate::storage::{AccountNumber, Fut};
 
 /// The namespace of XEP-0313 up to version 0.5, which apps written for MongooseIM use. Its queries are a subset of the
 /// current ones.

@@ -22,6 +22,7 @@ use super::settings::Settings;
 use super::task::{Connection, Task};
 use super::{C2s, resume};
 use crate::config::TlsMode;
+use crate::local_origin::LocalOrigin;
 use crate::random::random_bytes;
 use crate::router::hooks::RegistrationState;
 use crate::session::{ClientConnection, Session};
@@ -30,7 +31,6 @@ use crate::streams::bucket::Bucket;
 use crate::streams::buffers;
 use crate::streams::socket::Socket;
 use crate::telemetry::bound::Bound as Limit;
-use crate::uploads::LocalOrigin;
 use login::LoginState;
 
 pub struct Negotiator {

@@ -9,10 +9,10 @@ use xmpp_core::sasl::TlsInfo;
 use super::C2s;
 use super::negotiation::Negotiator;
 use crate::config::TlsMode;
+use crate::local_origin::LocalOrigin;
 use crate::streams::admission::Permit;
 use crate::streams::socket::Socket;
 use crate::streams::websocket::WebSocket;
-use crate::uploads::LocalOrigin;
 
 /// A client as its connection shows it, or a trusted proxy names it.
 #[derive(Clone)]

@@ -16,9 +16,10 @@ use std::collections::BTreeSet;
 use bytes::Bytes;
 use sha2::{Digest, Sha256};
 
+use crate::clock::Millis;
 use crate::storage::numbers::{read_number, write_number};
 use crate::storage::refusal::MESSAGE_BYTES;
-use crate::storage::{AccountNumber, ColdPart, MessageId, Millis, RemoteJidHash};
+use crate::storage::{AccountNumber, ColdPart, MessageId, RemoteJidHash};
 
 const MAGIC: &[u8] = b"MKCOLD01";
 /// A block is full with so many bytes, unpacked: a page of 50 messages is in one or two.

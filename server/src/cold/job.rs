@@ -8,9 +8,10 @@ use tokio::sync::watch;
 use tokio::time::Instant;
 
 use super::Cold;
+use crate::clock::Millis;
 use crate::job_lease::{self, JobLease};
-use crate::retention::{AFTER_ERROR, AFTER_START, EVERY};
-use crate::storage::{Millis, StoreError};
+use crate::storage::StoreError;
+use crate::storage::jobs::{AFTER_ERROR, AFTER_START, EVERY};
 
 /// How long the removal of an account waits for that of another.
 const TOGETHER: Duration = Duration::from_secs(1);

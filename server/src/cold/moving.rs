@@ -14,6 +14,7 @@ use serde::Serialize;
 
 use super::Cold;
 use super::format::{self, Entry};
+use crate::clock::Millis;
 use crate::job_lease::JobLease;
 use crate::storage::*;
 

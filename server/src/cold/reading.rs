@@ -7,6 +7,7 @@ use xmpp_core::{Stanza, ns};
 use super::Cold;
 use super::cache::Part;
 use super::format::{Entry, Index};
+use crate::clock::Millis;
 use crate::storage::archive::{End, Filter, words};
 use crate::storage::*;
 

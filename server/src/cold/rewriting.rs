@@ -7,6 +7,7 @@ use super::Cold;
 use super::format::{self, Entry};
 use super::moving::{catalogued, packed};
 use super::reading::missing_hint;
+use crate::clock::Millis;
 use crate::job_lease::JobLease;
 use crate::storage::*;
 

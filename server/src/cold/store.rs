@@ -7,6 +7,8 @@ use tokio::time::Instant;
 use xmpp_core::{BareJid, Jid};
 
 use super::Cold;
+use crate::clock::Millis;
+use crate::future::Fut;
 use crate::storage::archive::{End, Filter, Keep, Tended};
 use crate::storage::*;
 

@@ -6,7 +6,7 @@ use std::str::FromStr;
 
 use super::values::{Secret, Uri};
 use super::words::words;
-use crate::storage::events::Topic;
+use crate::topic::Topic;
 
 settings! {
     /// The event stream: topics of an Apache Kafka, of which others learn what happens here.

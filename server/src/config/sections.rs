@@ -51,7 +51,6 @@ settings! {
 impl Config {
     /// Writes down where the data is, once that is known, and what follows from it.
     pub fn settle(&mut self, data_dir: PathBuf) {
-        self.storage.choose_main(&data_dir);
         self.storage.sqlite.path.get_or_insert_with(|| data_dir.join("meerkat.db"));
         self.storage.disk.path.get_or_insert_with(|| data_dir.join("uploads"));
         self.modules.mam.cold.path.get_or_insert_with(|| data_dir.join("cold"));

@@ -9,7 +9,7 @@ pub(crate) trait Word: Copy + Display + FromStr {
     const WORDS: &'static [&'static str];
 }
 
-/// Declares an enum with a word for each value.
+/// Declares an enum that can be the value of a configuration key.
 macro_rules! words {
     (
         $(#[doc = $about:literal])+
@@ -17,37 +17,15 @@ macro_rules! words {
             $( $(#[doc = $doc:literal])* $Word:ident = $text:literal, )*
         }
     ) => {
-        $(#[doc = $about])+
-        #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-        pub enum $Name {
-            $( $(#[doc = $doc])* $Word, )*
-        }
-
-        impl $Name {
-            /// All values, in the order in which they are declared.
-            pub const ALL: &'static [$Name] = &[$( $Name::$Word ),*];
-
-            pub fn as_str(self) -> &'static str {
-                match self { $( $Name::$Word => $text, )* }
+        $crate::string_enum::string_enum! {
+            $(#[doc = $about])+
+            pub enum $Name {
+                $( $(#[doc = $doc])* $Word = $text, )*
             }
         }
 
         impl $crate::config::words::Word for $Name {
             const WORDS: &'static [&'static str] = &[$( $text ),*];
-        }
-
-        impl std::fmt::Display for $Name {
-            fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-                f.write_str(self.as_str())
-            }
-        }
-
-        impl std::str::FromStr for $Name {
-            type Err = ();
-
-            fn from_str(text: &str) -> Result<Self, ()> {
-                Self::ALL.iter().copied().find(|word| word.as_str() == text).ok_or(())
-            }
         }
     };
 }

@@ -16,11 +16,9 @@ use xmpp_core::date::format_utc;
 use crate::admin::SOCKET_NAME;
 use crate::config::{self, Config, MainStore};
 use crate::data_lock::DataLock;
-use crate::membership;
-use crate::permissions;
 use crate::plugins::tools::{self, Accepted, Status};
 use crate::storage::SchemaStatus;
-
+use crate::{membership, permissions};
 pub use force_new_cluster::force_new_cluster;
 
 #[derive(clap::Subcommand)]
@@ -268,7 +266,7 @@ impl Place {
         let mut config =
             config::load(file.as_deref(), &environment).map_err(|problems| problems.to_string())?;
         let data_dir = config::data_dir(self.data.as_deref(), &environment, &config);
-        config.storage.choose_main(&data_dir);
+        config.storage.choose_main(&data_dir, crate::plugins::tools::sqlite_has_data);
         Ok((config, data_dir))
     }
 }

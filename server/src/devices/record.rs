@@ -4,10 +4,9 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::stream::Inline;
 
 use super::Proof;
+use crate::clock::{DAY, Millis};
 use crate::config::Config;
 use crate::random::random_id;
-use crate::retention::DAY;
-use crate::storage::Millis;
 
 const HOUR: Millis = DAY / 24;
 

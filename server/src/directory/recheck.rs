@@ -9,7 +9,7 @@ use std::time::Duration;
 use xmpp_core::BareJid;
 
 use super::{Directory, DirectoryError, Done};
-use crate::push;
+use crate::devices::push;
 
 const REASON: &str = "the account is disabled or deleted";
 

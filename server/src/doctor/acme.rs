@@ -3,7 +3,7 @@
 use crate::acme::{OrderStatus, Phase};
 use crate::config::Config;
 use crate::node::Node;
-use crate::storage::Finding;
+use crate::storage::finding::Finding;
 
 const CHECK: &str = "acme";
 

@@ -3,7 +3,7 @@
 use super::dns::is_local_name;
 use crate::config::{Config, Environment};
 use crate::node::Node;
-use crate::storage::Finding;
+use crate::storage::finding::Finding;
 
 const CHECK: &str = "administrator";
 const MAX_ADMINS: usize = 32;

@@ -4,8 +4,8 @@
 use crate::config::{Config, DirectoryKind};
 use crate::directory::external::PATIENCE;
 use crate::plugins;
-use crate::storage::Finding;
 use crate::storage::authenticator::Authenticator;
+use crate::storage::finding::Finding;
 
 const CHECK: &str = "authentication";
 /// Either answer is fine, so the user need not exist.

@@ -8,7 +8,7 @@ use tokio::net::TcpStream;
 
 use crate::config::{self, Config, MainStore};
 use crate::membership::{self, Other, Part, Plan, Role};
-use crate::storage::Finding;
+use crate::storage::finding::Finding;
 
 const CHECK: &str = "cluster";
 const REACHED: Duration = Duration::from_secs(2);

@@ -1,7 +1,7 @@
 //! Passwords that stand in every documentation.
 
 use crate::config::{self, Config, Environment};
-use crate::storage::Finding;
+use crate::storage::finding::Finding;
 
 pub fn examine(config: &Config) -> Vec<Finding> {
     let keys = config::well_known_credentials(config);

@@ -4,7 +4,7 @@ use std::net::IpAddr;
 
 use crate::config::{Config, Environment, S2sTls, TlsMode};
 use crate::dns::{Dns, DnsError};
-use crate::storage::{Finding, Level};
+use crate::storage::finding::{Finding, Level};
 
 /// RFC 6120 section 3.2.2: where there is no SRV record.
 const USUAL_PORT: u16 = 5222;

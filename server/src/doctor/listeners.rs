@@ -8,7 +8,7 @@ use tokio::time::Instant;
 use super::talk;
 use crate::config::{Config, HttpTls, Listen, TlsMode};
 use crate::node::Listening;
-use crate::storage::{Finding, Level};
+use crate::storage::finding::{Finding, Level};
 
 pub async fn examine(config: &Config, listening: Option<&Listening>) -> Vec<Finding> {
     match listening {

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use crate::config::{Config, IgnoredPostgresUrl};
 use crate::open_files::{Budget, Limits};
 use crate::permissions::{self, Denied};
-use crate::storage::Finding;
+use crate::storage::finding::Finding;
 
 const MEGABYTE: u64 = 1 << 20;
 /// From here on there is little room, and none.

@@ -27,9 +27,8 @@ use serde::{Deserialize, Serialize};
 use crate::config::{self, Config};
 use crate::database::Place;
 use crate::node::{Listening, Node};
-use crate::plugins;
-use crate::storage::{Finding, Level};
-use crate::tls;
+use crate::storage::finding::{Finding, Level};
+use crate::{plugins, tls};
 
 /// What one examination of a service may take, whatever bounds it has itself.
 const SERVICE_LIMIT: Duration = Duration::from_secs(30);

@@ -8,7 +8,7 @@ use super::talk::{self, Peer};
 use crate::config::{Config, S2sTls};
 use crate::dns::dane_resolver;
 use crate::node::Listening;
-use crate::storage::Finding;
+use crate::storage::finding::Finding;
 use crate::tls::{Distrust, Trust};
 
 pub async fn examine(config: &Config, listening: &Listening) -> Vec<Finding> {

@@ -5,7 +5,7 @@ use std::path::Path;
 use super::read;
 use crate::config::{self, Config};
 use crate::database::Place;
-use crate::storage::Finding;
+use crate::storage::finding::Finding;
 
 const CHECK: &str = "configuration";
 

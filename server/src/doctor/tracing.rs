@@ -1,7 +1,7 @@
 //! Whether the collector of traces takes a request, which holds no span.
 
 use crate::config::Tracing;
-use crate::storage::Finding;
+use crate::storage::finding::Finding;
 use crate::telemetry::otlp::Collector;
 
 pub(super) async fn examine(settings: &Tracing) -> Option<Finding> {

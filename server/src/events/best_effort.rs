@@ -6,7 +6,7 @@ use parking_lot::Mutex;
 use tokio::sync::mpsc;
 
 use super::format::{EventFormatter, Passing};
-use crate::storage::Millis;
+use crate::clock::Millis;
 use crate::storage::events::EventStream;
 use crate::telemetry::events::EventMetrics;
 

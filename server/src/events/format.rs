@@ -9,10 +9,12 @@ use xmpp_core::{BareJid, Jid};
 
 use super::head::{bare, head};
 use super::json::{Members, Object, Written};
+use crate::clock::Millis;
 use crate::router::StanzaIds;
-use crate::storage::events::{Event, Topic};
+use crate::storage::events::Event;
 use crate::storage::outbox::{AccountEvent, Item, SavedMessage};
-use crate::storage::{AccountNumber, MessageId, Millis, OutboxRow, Owner};
+use crate::storage::{AccountNumber, MessageId, OutboxRow, Owner};
+use crate::topic::Topic;
 
 /// The version of what is written here. A field may be added to it, and nothing taken away.
 pub const SCHEMA: i64 = 1;

@@ -9,8 +9,10 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 
 use super::Events;
-use crate::storage::events::{Event, EventBatch, Topic};
-use crate::storage::{Job, Lease, Millis, OutboxPosition, OutboxRow, StoreError, Write};
+use crate::clock::Millis;
+use crate::storage::events::{Event, EventBatch};
+use crate::storage::{Job, Lease, OutboxPosition, OutboxRow, StoreError, Write};
+use crate::topic::Topic;
 
 /// How long the lease is taken for, and how often it is renewed.
 const LEASE: Duration = Duration::from_secs(10);

@@ -11,8 +11,8 @@ use xmpp_core::sasl::TlsInfo;
 use super::answer::text;
 use crate::c2s::{WebClient, WebPeer};
 use crate::config::{Config, HttpListener};
+use crate::local_origin::LocalOrigin;
 use crate::streams::admission::Permit;
-use crate::uploads::LocalOrigin;
 
 /// A connection, as each of its requests sees it.
 pub struct Caller {

@@ -5,7 +5,8 @@ use axum::http::{HeaderMap, Response, StatusCode, header};
 
 use super::answer::{empty, sentence, set, store_error, text, with};
 use super::range::{Wanted, wanted};
-use crate::storage::{File, Millis, StoreError};
+use crate::clock::Millis;
+use crate::storage::{File, StoreError};
 use crate::uploads::{Uploads, disposition};
 
 /// As long as HTTP's caches keep anything (RFC 2616 section 14.21 named a year).

@@ -16,7 +16,7 @@ use tower_service::Service;
 
 use super::proxy::{Proxy, ProxySettings};
 use super::{PRODUCT, Reach, happy_eyeballs, transport};
-use crate::storage::Fut;
+use crate::future::Fut;
 
 /// Keeps an idle connection in the tables of NAT gateways and firewalls.
 const TCP_KEEPALIVE: Duration = Duration::from_secs(60);

@@ -33,10 +33,8 @@ use tokio::sync::watch;
 use crate::config::NodeName;
 use crate::storage::{Store, StoreError};
 use crate::telemetry::health::Condition;
-use cluster_folder::NodeFile;
-use raft_thread::RaftThread;
-
 pub(crate) use cluster_folder::ClusterFolder;
+use cluster_folder::NodeFile;
 pub use environment::read_environment;
 pub use erlang::running_db_nodes;
 pub use force_new_cluster::force_new_cluster;
@@ -44,7 +42,7 @@ pub use hosts_file::lookup;
 pub use opening::Opening;
 pub use operator_actions::{ActError, Joins};
 pub use plan::{HostEnvironment, Other, Part, Plan, PlanError, Proof, Role, plan};
-pub use raft_thread::on_server_runtime;
+use raft_thread::RaftThread;
 pub use status_report::{ClusterReport, MemberReport, NodeReport, SessionReport};
 
 /// This node's place among others.

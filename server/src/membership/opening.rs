@@ -14,15 +14,16 @@ use tokio::runtime::Handle;
 use tokio::sync::watch;
 
 use super::cluster_folder::{ClusterFolder, JoinState, NodeFile};
-use super::joining;
-use super::log_position;
 use super::node_identity::{NodeIdentity, decide_identity};
 use super::plan::{Part, Plan, Proof, Role};
-use super::raft_thread::{RaftThread, on_server_runtime};
+use super::raft_thread::RaftThread;
 use super::removed_node::RemovedNode;
-use super::{ClusterMode, ClusterNode, JoinProgress, Membership, OpenError, say, upgrading};
+use super::{
+    ClusterMode, ClusterNode, JoinProgress, Membership, OpenError, joining, log_position, say, upgrading,
+};
 use crate::config;
 use crate::random::random_bytes;
+use crate::router::peers::on_server_runtime;
 use crate::storage::{NodeState, Store};
 use crate::telemetry::health::{Condition, Health};
 use crate::tls::pem::{self, PemContent};

@@ -5,11 +5,11 @@ use std::sync::Arc;
 use sha1::{Digest, Sha1};
 use xmpp_core::{Element, Jid, StanzaError, ns};
 
+use crate::bytestreams::{Activation, Proxy};
 use crate::module_registry::{Identity, Module, RegistryBuilder, Service, info};
 use crate::router::hooks::{Answer, AnswerIq, Iq, IqResult};
 use crate::router::peers::{ANSWERED, NodeCommand};
 use crate::router::{Router, wait};
-use crate::socks5::{Activation, Proxy};
 
 const BYTESTREAMS: &str = "http://jabber.org/protocol/bytestreams";
 const NAME: &str = "SOCKS5 Bytestreams";

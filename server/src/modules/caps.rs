@@ -11,11 +11,11 @@ use parking_lot::Mutex;
 use xmpp_core::{BareJid, Element, Jid, Kind, Stanza, Type, ns};
 
 use crate::capabilities::verification::{Hash, ver};
-use crate::capabilities::{Capabilities, Heard, INFO_MAX_BYTES, Info, hash_set};
+use crate::capabilities::{Capabilities, Heard, INFO_MAX_BYTES, hash_set};
 use crate::config::Config;
 use crate::module_registry::{Module, ModuleRegistry, RegistryBuilder, Scope};
 use crate::router::Router;
-use crate::router::hooks::{Answer, OnRemote, OnSent, OnSession, RoutedStanza, Verdict};
+use crate::router::hooks::{Answer, ClientFeatures, OnRemote, OnSent, OnSession, RoutedStanza, Verdict};
 use crate::session::Session;
 use crate::storage::Write;
 use crate::telemetry::bound::Bound;
@@ -203,7 +203,7 @@ impl Announcer {
         }
     }
 
-    fn tell(&self, info: &Arc<Info>, router: &Arc<Router>) {
+    fn tell(&self, info: &Arc<ClientFeatures>, router: &Arc<Router>) {
         match self {
             Announcer::Session(session) => tell_hooks(session, router),
             Announcer::Contact(jid, account) => router
@@ -255,7 +255,7 @@ impl Announced {
     }
 
     /// What the answer tells; nothing where it does not prove what was announced (section 5.4, item 3).
-    fn prove(&self, query: &Element) -> Option<Arc<Info>> {
+    fn prove(&self, query: &Element) -> Option<Arc<ClientFeatures>> {
         let proven = match self.hash {
             None => true,
             Some(Proof::Ver(hash)) => ver(hash, query).as_ref() == Ok(&self.ver),
@@ -266,7 +266,7 @@ impl Announced {
                 .chain([""])
                 .any(|lang| hash_set::hash(algorithm, query, lang).as_ref() == Some(&self.ver)),
         };
-        proven.then(|| Arc::new(Info::new(query)))
+        proven.then(|| Arc::new(ClientFeatures::new(query)))
     }
 }
 
@@ -347,7 +347,7 @@ impl Finder {
     }
 
     /// Was it verified before the server was started?
-    async fn recall(&self, announced: &Announced, router: &Router) -> Option<Arc<Info>> {
+    async fn recall(&self, announced: &Announced, router: &Router) -> Option<Arc<ClientFeatures>> {
         let stored = router.store.shared_item(COLLECTION, &announced.key).await;
         let stored = stored.inspect_err(
             |error| tracing::debug!(%error, "stored capabilities cannot be read; the client is asked"),
@@ -362,7 +362,7 @@ impl Finder {
         announcer: &Announcer,
         announced: &Announced,
         router: &Arc<Router>,
-    ) -> Option<Arc<Info>> {
+    ) -> Option<Arc<ClientFeatures>> {
         let answer =
             announcer.ask(&Element::new("query", ns::DISCO_INFO).attr("node", &announced.node), router).await;
         let answer = answer.filter(|answer| answer.payload.len_bytes() <= INFO_MAX_BYTES)?;

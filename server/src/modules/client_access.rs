@@ -5,10 +5,11 @@ use std::sync::Arc;
 use xmpp_core::{Element, StanzaError, date};
 
 use crate::accounts::AccountInfo;
-use crate::devices::{Device, Devices, Grant, mark_in, sessions_of};
+use crate::devices::{Device, Devices, Grant, sessions_of};
 use crate::module_registry::{Module, RegistryBuilder, Scope};
 use crate::router::hooks::{Answer, AnswerIq, Iq, IqResult};
 use crate::router::{Router, stanza_error};
+use crate::storage::device_mark::mark_in;
 
 const CAM: &str = "urn:xmpp:cam:0";
 /// With its resource behind it, the id of a session whose client has named no device.

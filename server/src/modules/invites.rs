@@ -8,11 +8,13 @@ use xmpp_core::{BareJid, Element, date};
 
 use crate::commands::{Commands, Completed, Offered};
 use crate::config::{Config, DirectoryKind, Inviters};
-use crate::invites::{Invite, Invites};
+use crate::future::Fut;
+use crate::invites::Invites;
 use crate::module_registry::{Module, RegistryBuilder};
 use crate::router::Router;
 use crate::router::hooks::{Iq, OnAccountRemoval};
-use crate::storage::{Fut, StoreFut};
+use crate::storage::StoreFut;
+use crate::storage::invites::Invite;
 
 const INVITE: &str = "urn:xmpp:invite#invite";
 const CREATE_ACCOUNT: &str = "urn:xmpp:invite#create-account";

@@ -49,6 +49,7 @@ use std::sync::Arc;
 
 use arc_swap::ArcSwap;
 
+use crate::bytestreams::Proxy;
 use crate::config::{Config, DirectoryKind};
 use crate::devices::Devices;
 use crate::directory::Directory;
@@ -58,7 +59,6 @@ use crate::module_registry::{Module, ModuleRegistry, RegistryBuilder};
 use crate::muc::Rooms;
 use crate::pubsub::Pubsub;
 use crate::push::Push;
-use crate::socks5::Proxy;
 use crate::storage::Store;
 use crate::uploads::Uploads;
 

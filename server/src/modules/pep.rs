@@ -5,10 +5,10 @@ use std::sync::Arc;
 
 use xmpp_core::{BareJid, Jid, Kind, Stanza, Type, ns};
 
-use crate::capabilities::Info;
 use crate::module_registry::{Identity, Module, RegistryBuilder, Scope};
 use crate::pubsub::{FEATURES, Pubsub, Request};
 use crate::router::Router;
+use crate::router::hooks::ClientFeatures;
 use crate::router::hooks::*;
 use crate::session::Session;
 
@@ -80,7 +80,13 @@ impl OnRemote for Pep {
         self.0.hear_remote(contact, account, presence.type_, router);
     }
 
-    fn on_capabilities(&self, contact: &Jid, account: &BareJid, info: &Arc<Info>, router: &Arc<Router>) {
+    fn on_capabilities(
+        &self,
+        contact: &Jid,
+        account: &BareJid,
+        info: &Arc<ClientFeatures>,
+        router: &Arc<Router>,
+    ) {
         self.0.listen_remote(contact, account, info, router);
     }
 }

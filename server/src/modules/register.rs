@@ -15,14 +15,15 @@ use lru::LruCache;
 use parking_lot::Mutex;
 use xmpp_core::{BareJid, Condition, Element, ErrorType, Jid, Stanza, StanzaError, Type, ns};
 
+use crate::clock::Millis;
 use crate::config::{Config, DirectoryKind, Limit};
 use crate::directory::{Directory, DirectoryError};
+use crate::future::Fut;
 use crate::invites::Invites;
 use crate::module_registry::{Module, RegistryBuilder, Scope};
 use crate::router::hooks::{Answer, AnswerIq, Iq, IqResult, RegisterAccount, Registrant, Target};
 use crate::router::{Router, stanza_error, wait};
 use crate::session::Delivery;
-use crate::storage::{Fut, Millis};
 use crate::telemetry::bound::Bound;
 
 /// Addresses whose registrations are counted; the one that tried least recently is forgotten for more.

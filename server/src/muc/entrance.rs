@@ -12,12 +12,13 @@ use super::replica::Waiter;
 use super::wire::{Action, Outcome, Reply, Request};
 use super::{Rooms, busy, directory, is_light, log};
 use crate::archive::{self, RoomView, Source};
+use crate::future::Fut;
 use crate::router::hooks::{
     Answer, IqResult, OnAccountRemoval, OnRooms, OnSent, RoutedStanza, Sender, Verdict,
 };
 use crate::router::{Handled, Router, Undecided};
 use crate::session::Delivery;
-use crate::storage::{Fut, StoreFut};
+use crate::storage::StoreFut;
 use crate::telemetry::bound::Bound;
 
 /// Each replica keeps an occupant's presence.

@@ -13,8 +13,9 @@ use xmpp_core::{BareJid, Element, Jid, Stanza, date, ns};
 use super::affiliation::{self, Affiliation};
 use super::link::Weighed;
 use super::occupant;
+use crate::clock::Millis;
 use crate::router::Router;
-use crate::storage::{AccountNumber, Draft, MessageId, Millis, Owner, RemoteJidHash, Role, Saved};
+use crate::storage::{AccountNumber, Draft, MessageId, Owner, RemoteJidHash, Role, Saved};
 
 pub(super) const STORED: &str = "urn:meerkat:room";
 const LOG_MESSAGES: usize = 1_000;

@@ -7,9 +7,10 @@ use xmpp_core::{BareJid, Jid, Stanza};
 
 use super::affiliation::{Affiliation, Role};
 use super::config::RoomConfig;
+use crate::clock::Millis;
 use crate::storage::records::{decode, encode};
 use crate::storage::rooms::{LISTING, ROOM};
-use crate::storage::{AccountNumber, ItemChange, MessageId, Millis, Store, StoreError};
+use crate::storage::{AccountNumber, ItemChange, MessageId, Store, StoreError};
 
 /// Rooms of one account that are listed, in its inbox too.
 pub const ROOMS_PER_ACCOUNT: usize = 5_000;

@@ -9,8 +9,9 @@ use xmpp_core::{Element, Jid, Kind, Stanza, StanzaError, Type};
 use super::link::{Slice, Token, Weighed};
 use super::log::{Mark, Message, RequestId};
 use super::occupant::{Note, Occupant, Seat};
+use crate::clock::Millis;
 use crate::router::Router;
-use crate::storage::{AccountNumber, Fence, MessageId, Millis};
+use crate::storage::{AccountNumber, Fence, MessageId};
 
 #[derive(Serialize, Deserialize)]
 pub enum PeerMessage {

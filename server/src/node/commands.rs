@@ -8,8 +8,8 @@ use serde::de::DeserializeOwned;
 use serde_json::json;
 
 use super::Node;
+use crate::future::Fut;
 use crate::router::peers::{CommandHandler, NodeCommand};
-use crate::storage::Fut;
 
 /// Enough for a stream to close.
 const PATIENCE: Duration = Duration::from_secs(8);
@@ -32,7 +32,7 @@ impl CommandHandler for Node {
                     json!(true)
                 }
                 NodeCommand::ActivateBytestream { hash, requester } => {
-                    json!(self.proxy.activate(&hash, requester))
+                    json!(self.socks5.proxy.activate(&hash, requester))
                 }
             };
             Some(result.to_string())

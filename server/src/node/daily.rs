@@ -6,11 +6,12 @@ use std::time::Duration;
 use tokio::time::{Instant, timeout};
 
 use super::Node;
+use crate::clock::Millis;
 use crate::config::Config;
 use crate::job_lease::{self, JobLease};
 use crate::retention;
 use crate::storage::archive::Tended;
-use crate::storage::{AccountNumber, Job, Millis, StoreError, Write, Written};
+use crate::storage::{AccountNumber, Job, StoreError, Write, Written, jobs};
 
 /// The steps of [`Job::Retention`], in their order.
 #[derive(Clone, Copy)]
@@ -43,7 +44,7 @@ impl Step {
 impl Node {
     /// Runs the job once a day, and soon after this node got its lease; after an error, sooner.
     pub(super) async fn daily(self: Arc<Self>, job: Job) {
-        tokio::time::sleep(retention::AFTER_START).await;
+        tokio::time::sleep(jobs::AFTER_START).await;
         let mut turn = self.turn(job);
         let mut next = Instant::now();
         while !self.is_stopping() {
@@ -52,10 +53,10 @@ impl Node {
             if !is_mine {
                 next = Instant::now();
             } else if next <= Instant::now() {
-                next = Instant::now() + retention::EVERY;
+                next = Instant::now() + jobs::EVERY;
                 if let Err(error) = self.run_daily(&mut turn, job).await {
                     turn.forget();
-                    next = Instant::now() + retention::AFTER_ERROR;
+                    next = Instant::now() + jobs::AFTER_ERROR;
                     tracing::warn!(%error, job = job.name(), "failed to run a daily job");
                 }
             }

@@ -93,13 +93,15 @@ impl Node {
         }
         if config.modules.proxy.enabled {
             let address = SocketAddr::new(config.modules.proxy.ip, config.modules.proxy.port);
-            let proxy = self.proxy.clone();
+            let socks5 = self.socks5.clone();
             let listener =
                 Listener::bind(address, 128, crate::socks5::CONNECTIONS, &[], reserve).map_err(|error| {
                     StartError::Listen { address, key: "modules.proxy.port".to_owned(), error }
                 })?;
-            let _ = proxy.address.set(listener.address);
-            tokio::spawn(listener.run(self.closing.subscribe(), move |arrival| proxy.clone().serve(arrival)));
+            let _ = socks5.proxy.address.set(listener.address);
+            tokio::spawn(
+                listener.run(self.closing.subscribe(), move |arrival| socks5.clone().serve(arrival)),
+            );
         }
         Ok(listening)
     }

@@ -8,9 +8,8 @@ use super::parts::domains;
 use crate::config::{self, Config, Domain};
 use crate::directory::DirectoryError;
 use crate::domains::{self as stored, DomainState, SealedPair, StoredDomains};
-use crate::retention::Accounts;
 use crate::session::End;
-use crate::storage::StoreError;
+use crate::storage::{AccountPager, StoreError};
 use crate::tls::{CertificateError, StoredIdentity};
 
 /// A node that missed the news of a domain finds it after so long.
@@ -39,6 +38,7 @@ impl Node {
     /// it applies now, and the certificates that cannot be used. Reads files: not for the reactor.
     pub fn reload(&self, mut new: Config) -> (Vec<config::Change>, Vec<CertificateError>) {
         if new.general.data_dir.is_none() {
+            new.storage.choose_main(&self.data_dir, crate::plugins::tools::sqlite_has_data);
             new.settle(self.data_dir.clone());
         }
         let mut sources = self.sources.lock();
@@ -131,7 +131,7 @@ impl Node {
         self.acme.settings_changed();
         self.http.reload(&config);
         self.components.admission.reload(&config);
-        self.proxy.admission.reload(&config);
+        self.socks5.admission.reload(&config);
         self.s2s.reload();
         self.c2s.reload(config);
         refused
@@ -175,7 +175,7 @@ impl Node {
                     && router.cluster.hears_leader()
                     && !router.is_served(name)
             };
-            let mut accounts = Accounts::of(&*router.store, name);
+            let mut accounts = AccountPager::of(&*router.store, name);
             while is_mine() {
                 let Some(account) = accounts.next().await.map_err(failed)? else {
                     self.rooms.remove_all_of(name, router).await.map_err(failed)?;

@@ -13,7 +13,8 @@ use tokio::time::{Instant, timeout};
 use super::Node;
 use crate::config::{ColdStore, Config, UploadStore};
 use crate::plugins::disk::marker;
-use crate::storage::{Finding, Level, NodeState, StoreError, Write};
+use crate::storage::finding::{Finding, Level};
+use crate::storage::{NodeState, StoreError, Write};
 
 /// The shared items: `NODE-ID DIRECTORY-KIND` holds the nonce in hexadecimal, or nothing if the node has no such directory.
 const COLLECTION: &str = "directory markers";

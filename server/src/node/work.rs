@@ -7,9 +7,9 @@ use cluster::{CANDIDATES, Presence};
 use xmpp_core::Jid;
 
 use super::Node;
+use crate::clock;
 use crate::cold::Cold;
 use crate::job_lease::JobLease;
-use crate::retention;
 use crate::router::routes::WIRE_VERSION;
 use crate::session::End;
 use crate::storage::{Finish, Job};
@@ -30,7 +30,7 @@ impl Node {
         let (expiry, config) = (self.expiry.clone(), self.config.clone());
         let before = move |now: u64| {
             let days = config.load().modules.mam.cold.after_days.at_most()?;
-            Some(now.saturating_sub(days.saturating_mul(retention::DAY)))
+            Some(now.saturating_sub(days.saturating_mul(clock::DAY)))
         };
         let work =
             cold.clone().work(self.turn(Job::Cold), move || expiry.now(), before, self.stopping.subscribe());

@@ -21,6 +21,7 @@ use tokio::fs::File;
 use tokio::io::{AsyncReadExt, AsyncSeekExt, AsyncWriteExt};
 use tokio::time::Instant;
 
+use crate::future::Fut;
 use crate::storage::*;
 
 const INCOMING: &str = "incoming";

@@ -4,7 +4,8 @@
 use std::path::Path;
 
 use crate::config::{Config, MainStore};
-use crate::storage::{Finding, Fut};
+use crate::future::Fut;
+use crate::storage::finding::Finding;
 
 /// The examinations that this configuration asks for. Each has bounds of its own for what it waits for.
 pub fn all<'a>(config: &'a Config, data_dir: &'a Path) -> Vec<Fut<'a, Vec<Finding>>> {
@@ -69,7 +70,7 @@ async fn s3(config: &Config) -> Vec<Finding> {
     let url_seconds = if is_direct { config.modules.upload.slot_seconds.into() } else { 0 };
     let credentials = bucket.examine_credentials(std::time::Duration::from_secs(url_seconds)).await;
     let mut findings = Vec::from_iter(credentials);
-    if findings.iter().any(|finding| finding.level == crate::storage::Level::Failed) {
+    if findings.iter().any(|finding| finding.level == crate::storage::finding::Level::Failed) {
         return findings;
     }
     let tried = match crate::storage::blobs::try_out(&bucket).await {

@@ -18,7 +18,8 @@ mod words;
 
 use std::path::PathBuf;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
+use std::sync::atomic::AtomicBool;
+use std::sync::atomic::Ordering::Relaxed;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
@@ -26,10 +27,12 @@ use rdkafka::ClientConfig;
 use rdkafka::error::{KafkaError, RDKafkaErrorCode};
 use rdkafka::producer::{BaseRecord, Producer as _, ThreadedProducer};
 
-use crate::storage::events::{Event, EventBatch, EventStream, StreamStatus, Topic};
-use crate::storage::{Fut, Operation, Plugin, StoreObserver, watched};
+use crate::future::Fut;
+use crate::storage::events::{Event, EventBatch, EventStream, StreamStatus};
+use crate::storage::{Operation, Plugin, StoreObserver, watched};
 use crate::tls::CertificateFault;
 use crate::tls::pem::{self, PemContent};
+use crate::topic::Topic;
 use context::{Connections, Kept, Loose, State, Window};
 pub use login::{ClientCertificate, Sasl};
 pub use token::TokenSource;

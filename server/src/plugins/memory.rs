@@ -21,6 +21,8 @@ use bytes::Bytes;
 use parking_lot::Mutex;
 use xmpp_core::{BareJid, Jid};
 
+use crate::clock::Millis;
+use crate::future::Fut;
 use crate::storage::archive::{End, Filter};
 use crate::storage::leases::OwnLeases;
 use crate::storage::nodes::{OwnNodes, has_own_nodes};

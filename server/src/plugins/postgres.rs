@@ -49,10 +49,12 @@ mod writer;
 use std::sync::Arc;
 use std::time::Duration;
 
-use tokio::sync::mpsc::{self, error::TrySendError};
-use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore, oneshot};
+use tokio::sync::mpsc::error::TrySendError;
+use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
 use tokio::time::Instant;
 
+use crate::future::Fut;
+use crate::plugins::pubsub_sql::SqlPubsub;
 use crate::storage::*;
 use apply::Changes;
 use connect::Opening;
@@ -76,6 +78,7 @@ pub struct Postgres {
     room: Arc<Semaphore>,
     waiting_bytes: usize,
     pool: Arc<Pool>,
+    pubsub: SqlPubsub<Arc<Pool>>,
     changes: Changes,
     /// Shared with the maintenance and with the writer.
     write_state: Arc<WriteState>,
@@ -138,6 +141,7 @@ impl Postgres {
             room: Arc::new(Semaphore::new(waiting_bytes)),
             waiting_bytes,
             changes: Changes::new(pool.clone(), boot, options),
+            pubsub: SqlPubsub(pool.clone()),
             pool,
             write_state,
             due,
@@ -201,7 +205,7 @@ async fn open_primary(options: &Arc<Options>) -> Result<(Arc<Primary>, primary::
 
 impl Store for Postgres {
     fn pubsub(&self) -> &dyn PubsubStore {
-        self
+        &self.pubsub
     }
 
     fn write<'a>(&'a self, write: Write) -> StoreFut<'a, Written> {

@@ -20,6 +20,9 @@ pub struct Dialect {
     pub lock: Option<&'static str>,
 }
 
+/// The PubSub reads of a database.
+pub struct SqlPubsub<S>(pub S);
+
 pub trait SqlReader: Send + Sync {
     const DIALECT: Dialect;
     fn rows(&self, sql: String, values: Vec<SqlValue>) -> StoreFut<'_, Vec<SqlRow>>;

@@ -27,6 +27,8 @@ use futures_util::stream;
 use tokio::runtime::Handle;
 use tokio::time::{Instant, timeout, timeout_at};
 
+use crate::future::Fut;
+use crate::storage::finding::Finding;
 use crate::storage::*;
 use failure::{Failure, Named};
 use health::Known;

@@ -44,9 +44,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use parking_lot::Mutex;
-use tokio::sync::mpsc::{self, error::TrySendError};
-use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore, oneshot};
+use tokio::sync::mpsc::error::TrySendError;
+use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
 
+use crate::future::Fut;
+use crate::plugins::pubsub_sql::SqlPubsub;
 use crate::storage::leases::OwnLeases;
 use crate::storage::nodes::{OwnNodes, has_own_nodes};
 use crate::storage::outbox::Gate;
@@ -57,6 +59,7 @@ use log::Log;
 use logouts::{Logout, Logouts};
 use maintenance::Maintenance;
 pub use open::{Options, lock_for_tool, suffixed, wrong_disk};
+use pubsub::PubsubReader;
 use readers::Readers;
 #[cfg(test)]
 pub use schema::STEPS;
@@ -73,6 +76,7 @@ pub struct Sqlite {
     room: Arc<Semaphore>,
     waiting_bytes: usize,
     readers: Arc<Readers>,
+    pubsub: SqlPubsub<PubsubReader>,
     /// Shared with the writer. A plain lock: no section of it waits for anything.
     write_state: Arc<Mutex<WriteState>>,
     /// Tells the writer that something was taken.
@@ -129,6 +133,7 @@ impl Sqlite {
             jobs: sender,
             room,
             waiting_bytes,
+            pubsub: SqlPubsub(PubsubReader { readers: readers.clone(), named: named.clone() }),
             readers,
             write_state,
             due,
@@ -188,7 +193,7 @@ impl Leases for Sqlite {
 
 impl Store for Sqlite {
     fn pubsub(&self) -> &dyn PubsubStore {
-        self
+        &self.pubsub
     }
 
     fn write<'a>(&'a self, write: Write) -> StoreFut<'a, Written> {

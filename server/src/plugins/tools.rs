@@ -5,10 +5,11 @@ use std::path::Path;
 
 use serde::Serialize;
 
+use crate::clock::Millis;
 use crate::config::{Config, MainStore};
 use crate::storage::leases::Held;
 use crate::storage::schema::SeenServer;
-use crate::storage::{Millis, SchemaStatus, StoreError};
+use crate::storage::{SchemaStatus, StoreError};
 
 /// How a database is.
 #[derive(Debug, Serialize)]

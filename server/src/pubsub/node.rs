@@ -9,9 +9,10 @@ use xmpp_core::{BareJid, Element, Jid, ns};
 use super::access::{AccessModel, Affiliation, PublishModel, Rights};
 use super::config::{Field, NEVER, NodeConfig, ON_PRESENCE};
 use crate::accounts::AccountInfo;
+use crate::clock::Millis;
 use crate::config::Pubsub as Limits;
 use crate::storage::pubsub::*;
-use crate::storage::{Millis, Store, StoreError};
+use crate::storage::{Store, StoreError};
 
 const NODES_AT_ONCE: usize = 256;
 

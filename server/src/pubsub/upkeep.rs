@@ -9,11 +9,12 @@ use super::config::NodeConfig;
 use super::events::{Owed, PeerMessage};
 use super::node::{Node, Nodes, affiliate, subscriber};
 use super::{Pubsub, Request};
+use crate::clock::Millis;
 use crate::config::PUBSUB_LABEL;
 use crate::router::Router;
 use crate::router::hooks::{OnAccountRemoval, OnPubsub};
 use crate::storage::pubsub::{ItemFilter, NodeChange, NodeFilter, Removal};
-use crate::storage::{Millis, StoreError, StoreFut};
+use crate::storage::{StoreError, StoreFut};
 
 /// Expired items that go in one commit.
 const EXPIRED_AT_ONCE: u64 = 1_000;

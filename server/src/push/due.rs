@@ -13,11 +13,10 @@ use super::Push;
 use super::news::{News, Priority, Topic};
 use super::read::Read;
 use super::send::{FIRST_RETRY, TryAgain};
+use crate::clock::{DAY, Millis};
 use crate::rate_limit::RateLimit;
-use crate::retention::DAY;
 use crate::router::Router;
 use crate::session::{Delivery, Session};
-use crate::storage::Millis;
 use crate::telemetry::bound::Bound;
 
 /// Conversations that one entry tells apart.

@@ -24,18 +24,18 @@ use std::sync::Arc;
 
 use arc_swap::ArcSwap;
 use cluster::{Entry, SessionId};
-use parking_lot::Mutex;
 use tokio::sync::Semaphore;
 use xmpp_core::{BareJid, Jid, Stanza, Type};
 
 use crate::accounts::AccountInfo;
+use crate::clock::Millis;
 use crate::config::Config;
 use crate::router::Router;
 use crate::router::hooks::Delivered;
 use crate::router::storable::forbids_storing;
 use crate::session::Session;
-use crate::storage::push::{Extensions, PushDevice, PushRecord};
-use crate::storage::{AccountNumber, MessageId, Millis, StoreError};
+use crate::storage::MessageId;
+use crate::storage::push::PushDevice;
 use crate::telemetry::bound::Bound;
 use due::{AllDue, Unacknowledged};
 use gateway::Gateway;
@@ -241,33 +241,6 @@ impl Push {
             due::add(self, &account.jid, device.registration, news.clone(), given, router);
         }
     }
-}
-
-/// Changes an account's registrations, and has all nodes know of it.
-pub async fn change(
-    router: &Router,
-    jid: &BareJid,
-    owner: AccountNumber,
-    change: &(dyn Fn(&mut PushRecord) + Sync),
-) -> Result<(), StoreError> {
-    let begun = router.accounts.begin(std::slice::from_ref(jid)).await;
-    let removed = Mutex::new(Vec::new());
-    let change = |record: &mut PushRecord| {
-        let mut ids: Vec<u64> = record.registrations.iter().map(|known| known.device.registration).collect();
-        change(record);
-        ids.retain(|id| record.registrations.iter().all(|known| known.device.registration != *id));
-        *removed.lock() = ids;
-    };
-    let written =
-        PushRecord::update(&*router.store, owner, &change).await.map(|()| crate::storage::Written::Done);
-    begun.end(&written, &[]).await;
-    router.refresh_account(jid).await;
-    written?;
-    for id in removed.into_inner() {
-        // The change stands in any case: extensions without a registration are never read.
-        let _ = Extensions::default().write(&*router.store, owner, id).await;
-    }
-    Ok(())
 }
 
 fn session_of<'a>(device: &PushDevice, sessions: &'a [Entry]) -> Option<&'a Entry> {

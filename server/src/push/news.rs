@@ -8,8 +8,9 @@ use super::read::MessageIds;
 use crate::accounts::AccountInfo;
 use crate::accounts::privacy::Traffic;
 use crate::archive::reference::{Reference, may_be_retraction};
+use crate::clock::Millis;
 use crate::router::storable::{FORWARDED_MENTIONS, JINGLE_MESSAGE, JINGLE_MESSAGE_1};
-use crate::storage::{MessageId, Millis};
+use crate::storage::MessageId;
 use crate::xmpp_uri;
 
 /// The start of a body that is kept, and searched for a nick.

@@ -10,9 +10,10 @@ use xmpp_core::{BareJid, Stanza};
 
 use super::Push;
 use super::news::{News, Priority};
+use crate::clock::Millis;
 use crate::router::Router;
 use crate::storage::push::{COLLECTION, PushRecord};
-use crate::storage::{AccountNumber, Millis, StoreError};
+use crate::storage::{AccountNumber, StoreError};
 
 /// Older messages wake nobody any more.
 const RECENT: Millis = 3_600_000;

@@ -11,7 +11,7 @@ use xmpp_core::{BareJid, Stanza};
 
 use super::news::News;
 use crate::archive::reference::may_be_retraction;
-use crate::storage::Millis;
+use crate::clock::Millis;
 
 /// Senders and rooms whose last retraction is remembered.
 const PEERS: NonZeroUsize = NonZeroUsize::new(16_384).expect("not zero");

@@ -9,13 +9,15 @@ use xmpp_core::{BareJid, Condition, Element, ErrorType, Jid, Stanza, Type, forms
 use super::due::Unacknowledged;
 use super::filter::Filter;
 use super::news::{News, Priority, Topic, truncated};
-use super::{Push, change, session_of, tigase};
+use super::{Push, session_of, tigase};
 use crate::accounts::AccountInfo;
+use crate::clock::Millis;
 use crate::config::PushContent;
+use crate::devices::push::change;
 use crate::router::Router;
 use crate::router::remote::refused_by_policy;
 use crate::storage::push::{Extensions, PushRecord, Registration};
-use crate::storage::{MessageId, Millis, StoreError};
+use crate::storage::{MessageId, StoreError};
 use crate::telemetry::push::WakeUp;
 
 /// Some push services treat a notification without a body as unimportant, and deliver it late or silently.

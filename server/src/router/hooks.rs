@@ -2,6 +2,7 @@
 //!
 //! The order in which modules are called is the order of lines in `modules/mod.rs`.
 
+mod client_features;
 mod iq;
 
 use std::pin::Pin;
@@ -14,16 +15,17 @@ use tokio::sync::mpsc;
 use tokio::time::Instant;
 use xmpp_core::{BareJid, Jid, Payload, Stanza, StanzaError};
 
-pub use iq::{AnswerIq, Iq, IqResult, RegisterAccount, Registrant, RegistrationState, Target};
-
 use crate::accounts::AccountInfo;
-use crate::capabilities::Info;
+use crate::clock::Millis;
 use crate::config::Component;
+use crate::future::Fut;
 use crate::router::routes::{Destination, Receipt, RouteEvent};
 use crate::router::{Handled, Router};
 use crate::session::{Delivery, Session};
-use crate::storage::{AccountNumber, Fut, MessageId, Millis, Owner, RemoteJidHash, Role, StoreFut};
+use crate::storage::{AccountNumber, MessageId, Owner, RemoteJidHash, Role, StoreFut};
 use crate::telemetry::traces::Span;
+pub use client_features::ClientFeatures;
+pub use iq::{AnswerIq, Iq, IqResult, RegisterAccount, Registrant, RegistrationState, Target};
 
 /// A hook's answer: mostly at once, and only where a store must be asked, later.
 pub enum Answer<'a, T> {
@@ -382,7 +384,14 @@ pub trait OnRemote: Send + Sync {
     }
 
     /// The capabilities are verified that a remote contact has shown an account.
-    fn on_capabilities(&self, _contact: &Jid, _account: &BareJid, _info: &Arc<Info>, _router: &Arc<Router>) {}
+    fn on_capabilities(
+        &self,
+        _contact: &Jid,
+        _account: &BareJid,
+        _info: &Arc<ClientFeatures>,
+        _router: &Arc<Router>,
+    ) {
+    }
 
     /// A roster has changed. Called on the node that changed it.
     fn on_roster_push(&self, _owner: &BareJid, _query: &dyn Fn() -> Payload, _router: &Router) {}

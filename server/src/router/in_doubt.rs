@@ -9,8 +9,9 @@ use xmpp_core::{BareJid, Kind, Stanza, StanzaError, ns};
 
 use super::hooks::{RoutedStanza, Sender};
 use super::{Router, wait};
+use crate::clock::Millis;
 use crate::session::{End, Session};
-use crate::storage::{Millis, StoreError};
+use crate::storage::StoreError;
 
 const IN_DOUBT: &str = "the outcome is unknown: the request may have been carried out";
 /// For this long after its bind, a session's messages may be retries.

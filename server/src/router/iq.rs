@@ -11,8 +11,8 @@ use super::hooks::{Iq, IqResult, RoutedStanza, Sender, Target, Verdict};
 use super::message::unavailable;
 use super::peers::{Audience, PeerMessage, SessionLocation};
 use super::{Handled, Router};
+use crate::future::Fut;
 use crate::session::{Delivery, Put, Session};
-use crate::storage::Fut;
 
 impl Router {
     pub(super) async fn iq(self: &Arc<Self>, routed: RoutedStanza, to: Jid) -> Handled {

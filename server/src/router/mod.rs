@@ -42,10 +42,10 @@ use tokio::time::Instant;
 use xmpp_core::{BareJid, Condition, ErrorType, Jid, Kind, Stanza, StanzaError, Type};
 
 use crate::accounts::Accounts;
-use crate::clock::Clock;
+use crate::clock::{Clock, Millis};
 use crate::module_registry::ModuleRegistry;
 use crate::session::{Delivery, End, Session, Sessions};
-use crate::storage::{Millis, Store, StoreError};
+use crate::storage::{Store, StoreError};
 use crate::telemetry::metrics::Metrics;
 use crate::telemetry::traces::Tracer;
 use account_changes::AccountChanges;
@@ -58,7 +58,6 @@ use routes::Routes;
 pub use server_iqs::ExpectedAnswer;
 use server_iqs::ServerIqs;
 pub use service::Undecided;
-
 pub use stanza_id::StanzaIds;
 
 /// Everything a stanza's way needs. Built once, in `node.rs`.

@@ -14,8 +14,8 @@ use super::Router;
 use super::peers::{ANSWERED, PeerMessage, PeerReply, PeerRequest, RemoteSessions, SessionLocation};
 use crate::accounts::AccountInfo;
 use crate::accounts::privacy::Traffic;
+use crate::clock::Millis;
 use crate::session::{Delivery, Put, Session};
-use crate::storage::Millis;
 
 /// Contacts whose presence is asked of another node at one time.
 const ASKED_AT_ONCE: usize = 64;

@@ -16,9 +16,10 @@ use super::routes::destination::{component_account, route_address};
 use super::routes::{Receipt, WIRE_VERSION, component_away};
 use super::storable::is_queued;
 use super::{Handled, Router, is_in_doubt, until_handled, wait};
+use crate::clock::Millis;
 use crate::config::Policy;
 use crate::session::{Delivery, Session};
-use crate::storage::{AccountNumber, Millis};
+use crate::storage::AccountNumber;
 use crate::telemetry::bound::Bound;
 
 const HOUR: Millis = 3_600_000;

@@ -11,9 +11,9 @@ use tokio::time::Instant;
 use xmpp_core::Jid;
 
 use super::handle::StreamHandle;
+use crate::clock::Millis;
 use crate::config;
 use crate::router::routes::RecentMessages;
-use crate::storage::Millis;
 use crate::streams::bucket::Bucket;
 
 /// Domains with streams, now or lately; and domains with a history.

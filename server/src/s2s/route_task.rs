@@ -23,11 +23,11 @@ use super::handle::{Command, StreamHandle};
 use super::poison::PoisonSearch;
 use super::status::RouteState;
 use super::stream::Stream;
+use crate::clock::{DAY, Millis};
 use crate::config::Policy;
-use crate::retention::DAY;
 use crate::router::Router;
 use crate::router::routes::{Route, RouteEvent, Signal};
-use crate::storage::{MessageId, Millis, Write};
+use crate::storage::{MessageId, Write};
 use crate::streams::sender::{Attachment, Detached};
 use crate::streams::xml_stream::{RECEIVING_TIMEOUT, StreamEnd};
 

@@ -5,7 +5,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use xmpp_core::{Jid, Stanza};
 
-use crate::storage::{MessageId, Millis};
+use crate::clock::Millis;
+use crate::storage::MessageId;
 use crate::telemetry::traces::TraceContext;
 
 /// A stanza for one session. Shared where several sessions get the same bytes.

@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use arc_swap::ArcSwapOption;
 use tokio::sync::Notify;
 
-use crate::storage::Millis;
+use crate::clock::Millis;
 
 #[derive(Default)]
 pub struct Inbound {

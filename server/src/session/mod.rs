@@ -28,18 +28,18 @@ use xmpp_core::sm::SmId;
 use xmpp_core::{Jid, Stanza, Type};
 
 use crate::accounts::AccountInfo;
-use crate::storage::{AccountNumber, MessageId, Millis};
-use crate::uploads::LocalOrigin;
+use crate::clock::Millis;
+use crate::local_origin::LocalOrigin;
+use crate::storage::{AccountNumber, MessageId};
 use control::SessionControl;
-use ids::Ids;
-use live_buffer::LiveBuffer;
-use transfer::Transfer;
-
 pub use delivery::{Addressing, Delivery};
+use ids::Ids;
 pub use inbound::Inbound;
 pub use lists::Pushed;
+use live_buffer::LiveBuffer;
 pub use mailbox::{MailboxBounds, Put};
 pub use registry::Sessions;
+use transfer::Transfer;
 
 /// Flags beside the bits of `Wants` and its lists: it has come here from another node; its client changes its
 /// presence, and the table is about to be told.

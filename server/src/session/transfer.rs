@@ -18,7 +18,8 @@ use super::delivery::Delivery;
 use super::ids::Ids;
 use super::mailbox::Put;
 use super::{Backlog, End, LiveBuffer, OwnPresence, Session, State, TRANSFERRED_IN};
-use crate::storage::{AccountNumber, MessageId, Millis};
+use crate::clock::Millis;
+use crate::storage::{AccountNumber, MessageId};
 
 /// Everything that a session is, but for the stanzas in its queues.
 #[derive(Debug)]

@@ -14,7 +14,8 @@ use unicode_normalization::UnicodeNormalization;
 use unicode_normalization::char::canonical_combining_class;
 use xmpp_core::BareJid;
 
-use super::{AccountNumber, Lease, MessageId, Millis, Saved, StoreFut};
+use super::{AccountNumber, Lease, MessageId, Saved, StoreFut};
+use crate::clock::Millis;
 
 /// Stands for the other party's bare address in an archive's index: a number, since an index entry per
 /// message and owner is what an archive is made of. Never changes its meaning; two addresses share one

@@ -2,7 +2,8 @@
 
 use xmpp_core::BareJid;
 
-use super::{Millis, StoreFut};
+use super::StoreFut;
+use crate::clock::Millis;
 
 pub trait Authenticator: Send + Sync {
     /// `None`: the secret is wrong. Without a `user` the secret itself is to name one.

@@ -10,8 +10,10 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use futures_util::{Stream, StreamExt, stream};
 
-use super::{Finding, Fut, StoreError, StoreFut};
-use crate::config::words::words;
+use super::finding::Finding;
+use super::{StoreError, StoreFut};
+use crate::future::Fut;
+use crate::string_enum::string_enum;
 
 /// What is written and read to try a place out.
 const SMALL: &[u8] = b"meerkat was here\n";
@@ -68,7 +70,7 @@ impl std::fmt::Display for BlobName {
     }
 }
 
-words! {
+string_enum! {
     /// A kind of place for blobs.
     pub enum BlobKind {
         Disk = "disk",

@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use bytes::Bytes;
 
-use super::Fut;
-use crate::config::words::words;
+use crate::future::Fut;
+use crate::string_enum::string_enum;
 
 pub type CacheFut<'a, T> = Fut<'a, Result<T, CacheError>>;
 
@@ -107,7 +107,7 @@ pub trait Cache: Send + Sync {
     fn failures<'a>(&'a self, of: &'a Failures, attempt: Attempt) -> CacheFut<'a, FailureCounts>;
 }
 
-words! {
+string_enum! {
     /// What is done with a cache.
     pub enum CacheAction {
         Look = "look",
@@ -119,7 +119,7 @@ words! {
     }
 }
 
-words! {
+string_enum! {
     /// What came of it.
     pub enum CacheOutcome {
         /// It was there, as the reader knew it or as it was given.

@@ -9,7 +9,8 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
 use super::archive::End;
-use super::{AccountNumber, Lease, MessageId, Millis, Owner, StoreFut};
+use super::{AccountNumber, Lease, MessageId, Owner, StoreFut};
+use crate::clock::Millis;
 
 /// What the catalogue knows of a file.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

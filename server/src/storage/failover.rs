@@ -6,7 +6,7 @@ use std::str::FromStr;
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 
-use super::Fut;
+use crate::future::Fut;
 
 /// Identifies one history of a database, and orders it among the others (delivery: one-database).
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -3,7 +3,8 @@
 use serde::{Deserialize, Serialize};
 
 use super::blobs::{BlobKind, BlobName, BlobPlace, Usage};
-use super::{AccountNumber, Millis, StoreFut};
+use super::{AccountNumber, StoreFut};
+use crate::clock::Millis;
 
 /// A file from the grant of its slot on.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

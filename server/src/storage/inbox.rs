@@ -2,7 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{MessageId, Millis};
+use super::MessageId;
+use crate::clock::Millis;
 
 /// Its keys are the other parties' addresses.
 pub const CONVERSATION_SETTINGS: &str = "inbox settings";

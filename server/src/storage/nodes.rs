@@ -4,7 +4,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Millis, StoreError, StoreFut};
+use super::{StoreError, StoreFut};
+use crate::clock::Millis;
 
 /// The one cluster of all who share the store.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -14,8 +14,9 @@ use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 use xmpp_core::BareJid;
 
-use super::{AccountNumber, Fut, MessageId, Millis, Owner, StoreFut, Write};
-
+use super::{AccountNumber, MessageId, Owner, StoreFut, Write};
+use crate::clock::Millis;
+use crate::future::Fut;
 pub use gate::{Bounds, Gate, WhenFull};
 pub use packed::{PackedRow, Packer};
 

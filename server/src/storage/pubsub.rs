@@ -4,7 +4,8 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Jid};
 
-use super::{AccountNumber, Millis, StoreError, StoreFut};
+use super::{AccountNumber, StoreError, StoreFut};
+use crate::clock::Millis;
 
 /// The weight of a row in the quota, besides its texts.
 const ROW_BYTES: usize = 64;

@@ -4,8 +4,9 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Element, Jid};
 
 use super::records::Collection;
-use super::{AccountNumber, MessageId, Millis, Store, StoreError};
-use crate::devices::mark_in;
+use super::{AccountNumber, MessageId, Store, StoreError};
+use crate::clock::Millis;
+use crate::storage::device_mark::mark_in;
 
 pub const COLLECTION: &str = "push";
 const KEY: &str = "registrations";

@@ -6,7 +6,8 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 
 use super::archive::{End, Filter};
-use super::{AccountNumber, Draft, MessageId, Millis, Store, StoreError, StoreFut};
+use super::{AccountNumber, Draft, MessageId, Store, StoreError, StoreFut};
+use crate::clock::Millis;
 
 /// The collection whose one item makes an account a room.
 pub const ROOM: &str = "room";

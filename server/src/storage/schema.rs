@@ -8,7 +8,8 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Millis, StoreFut};
+use super::StoreFut;
+use crate::clock::Millis;
 
 /// The steps of a database's schema, as one binary finds them. With a binary that knows step 10:
 ///

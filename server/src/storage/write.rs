@@ -8,9 +8,10 @@ use xmpp_core::{BareJid, Jid};
 use super::pubsub::{ChangedNode, PubsubWrite};
 use super::subscription::{Effect, Standing, Verb};
 use super::{
-    AccountNumber, ColdChange, Deleted, File, FileQuota, Lease, MessageId, Millis, OutboxPosition, RoomWrite,
+    AccountNumber, ColdChange, Deleted, File, FileQuota, Lease, MessageId, OutboxPosition, RoomWrite,
     RosterItem, RosterLimits, RosterVersion,
 };
+use crate::clock::Millis;
 
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub enum Write {

@@ -13,11 +13,11 @@ use xmpp_core::sm::{self, HandledTooHigh};
 use xmpp_core::{Element, Kind, Stanza, StanzaError, StreamCondition, Type, ns};
 
 use super::xml_stream::StreamEnd;
+use crate::clock::Millis;
 use crate::router::backlog::add_delay;
 use crate::router::routes::{Route, Size};
 use crate::router::{ExpectedAnswer, Router};
 use crate::session::Delivery;
-use crate::storage::Millis;
 
 /// One write carries about this much at most.
 pub const WRITE_BYTES: usize = 64 * 1024;

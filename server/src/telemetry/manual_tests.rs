@@ -46,8 +46,11 @@ fn the_manual_shows_each_metric_as_the_server_describes_it() {
     let (shown, after) = rest.split_once(end).expect("the mark where they end");
     let tables = tables();
     if std::env::var_os("MEERKAT_WRITE_METRICS").is_some() {
-        std::fs::write(in_checkout("docs/reference/metrics.md"), format!("{before}{begin}{tables}{end}{after}"))
-            .expect("written");
+        std::fs::write(
+            in_checkout("docs/reference/metrics.md"),
+            format!("{before}{begin}{tables}{end}{after}"),
+        )
+        .expect("written");
         return;
     }
     assert!(

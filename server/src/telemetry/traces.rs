@@ -6,7 +6,8 @@
 
 use std::fmt::Display;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
+use std::sync::atomic::AtomicU32;
+use std::sync::atomic::Ordering::Relaxed;
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use opentelemetry_proto::tonic::trace::v1::span::SpanKind;
@@ -18,9 +19,9 @@ use xmpp_core::{Jid, Stanza};
 
 use super::metrics::Metrics;
 use super::otlp::{Collector, Exporter, attribute};
+use crate::clock::Millis;
 use crate::config::Tracing;
 use crate::http_client::HttpError;
-use crate::storage::Millis;
 
 /// Begins spans. The default traces nothing.
 #[derive(Default)]

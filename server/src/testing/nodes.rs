@@ -9,10 +9,9 @@ use cluster::{Cluster, Member, MemberParts, MemoryDisk, MessageReceiver, NodeId,
 
 use super::{Client, TestServer};
 use crate::config::Config;
-use crate::membership::on_server_runtime;
 use crate::plugins::memory::Memory;
 use crate::router;
-use crate::router::peers::PeerReceiver;
+use crate::router::peers::{PeerReceiver, on_server_runtime};
 
 /// Several nodes over one store: the members of a cluster on a network in memory, with a router each. Time
 /// passes only where everybody waits, so that a second of theirs costs nothing.

@@ -13,7 +13,7 @@ use super::certificate::{Certificate, PairFiles};
 use super::choice::{ascii, is_public_name};
 use super::{pem, self_signed};
 use crate::config::{self, Domain};
-use crate::storage::Finding;
+use crate::storage::finding::Finding;
 
 const DAY_SECONDS: i64 = 86_400;
 /// A certificate is overdue for renewal in its last days, or in the last fifth of a shorter lifetime.

@@ -7,6 +7,8 @@ use std::time::Duration;
 
 use futures_util::StreamExt;
 
+use crate::future::Fut;
+use crate::storage::finding::Finding;
 use crate::storage::*;
 use crate::telemetry::blobs::{BlobDirection, BlobOperation, BlobResult};
 use crate::telemetry::metrics::Metrics;

@@ -1,6 +1,5 @@
 //! Where clients reach us over HTTP.
 
-use std::fmt;
 use std::net::SocketAddr;
 
 use crate::config::{Config, HttpTls, Uri};
@@ -10,31 +9,6 @@ use crate::config::{Config, HttpTls, Uri};
 pub struct PublicUrl {
     port: u16,
     tls: bool,
-}
-
-/// A plain HTTP origin on the client's own machine. It is small because every session has room for one.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct LocalOrigin {
-    /// An index into [`LOCAL_HOSTS`].
-    host: u8,
-    /// As the client sees it: a container's port may be published under another number.
-    port: u16,
-}
-
-const LOCAL_HOSTS: [&str; 3] = ["localhost", "127.0.0.1", "[::1]"];
-
-impl LocalOrigin {
-    /// `None` for any other host.
-    pub fn new(host: &str, port: Option<u16>) -> Option<LocalOrigin> {
-        let host = LOCAL_HOSTS.iter().position(|local| local.eq_ignore_ascii_case(host))?;
-        Some(LocalOrigin { host: host as u8, port: port.unwrap_or(80) })
-    }
-}
-
-impl fmt::Display for LocalOrigin {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "http://{}:{}", LOCAL_HOSTS[usize::from(self.host)], self.port)
-    }
 }
 
 impl PublicUrl {

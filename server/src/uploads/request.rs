@@ -1,8 +1,9 @@
 //! What a client asks for when it asks for a slot, and why it gets none.
 
 use super::titles::{is_media_type, is_title};
+use crate::clock::Millis;
 use crate::config::{Limit, Upload};
-use crate::storage::{Millis, StoreError};
+use crate::storage::StoreError;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SlotRequest {

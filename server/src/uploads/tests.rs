@@ -5,6 +5,7 @@ use futures_util::stream;
 use xmpp_core::BareJid;
 
 use super::*;
+use crate::clock::{DAY, Millis};
 use crate::job_lease::JobLease;
 use crate::plugins::disk::Disk;
 use crate::plugins::memory::Memory;

@@ -6,7 +6,8 @@ use std::time::Duration;
 use meerkat_tests::postgres::PostgresServer;
 use server::plugins::postgres::{Postgres, examine, tools};
 use server::storage::archive::{End, Filter};
-use server::storage::{Archive, Level, MessageId, OfflineQueue, Store, StoreError};
+use server::storage::finding::Level;
+use server::storage::{Archive, MessageId, OfflineQueue, Store, StoreError};
 
 use crate::fixture::{create, open, options};
 

@@ -5,11 +5,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use meerkat_tests::postgres::PostgresServer;
+use server::clock::Millis;
 use server::plugins::postgres::Postgres;
 use server::storage::archive::{End, Filter, Keep, Tended};
 use server::storage::{
-    AccountNumber, Archive, Draft, Job, Lease, Leases, MessageId, Millis, OfflineQueue, Owner, RemoteJidHash,
-    Role, Store, StoreError, Verified,
+    AccountNumber, Archive, Draft, Job, Lease, Leases, MessageId, OfflineQueue, Owner, RemoteJidHash, Role,
+    Store, StoreError, Verified,
 };
 use sqlx::postgres::PgConnection;
 use sqlx::{AssertSqlSafe, Connection};

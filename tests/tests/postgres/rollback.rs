@@ -8,9 +8,10 @@ use meerkat_tests::postgres::{PostgresServer, ReplicatedPair};
 use meerkat_tests::pubsub::furnished_node;
 use server::plugins::postgres::examine::examine;
 use server::plugins::postgres::{Options, Postgres, tools};
+use server::storage::finding::{Finding, Level};
 use server::storage::{
-    AccountNumber, Crowded, Finding, Job, Leases, Level, RoomStore, RosterVersion, Rosters, Store,
-    StoreError, StoreObserver, Write, Written,
+    AccountNumber, Crowded, Job, Leases, RoomStore, RosterVersion, Rosters, Store, StoreError, StoreObserver,
+    Write, Written,
 };
 use tempfile::TempDir;
 

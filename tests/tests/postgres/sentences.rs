@@ -5,7 +5,7 @@ use std::time::Duration;
 use meerkat_tests::postgres::PostgresServer;
 use server::plugins::postgres::Options;
 use server::plugins::postgres::examine::examine;
-use server::storage::Level;
+use server::storage::finding::Level;
 
 /// What is said of a database that cannot be used.
 async fn said(url: &str) -> String {

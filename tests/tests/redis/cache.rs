@@ -9,8 +9,8 @@ use meerkat_tests::redis::{Kind, RedisCluster, RedisServer};
 use server::config::redis_url::RedisUrl;
 use server::plugins::redis::examine::examine;
 use server::plugins::redis::{Options, Redis};
-use server::storage::Level;
 use server::storage::cache::{Attempt, Cache, CacheError, FailureCounts, Failures, Identity, Look, Token};
+use server::storage::finding::Level;
 use server::telemetry::metrics::Metrics;
 
 const LIFETIME: Duration = Duration::from_secs(60);

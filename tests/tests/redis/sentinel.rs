@@ -10,7 +10,7 @@ use server::config::redis_url::RedisUrl;
 use server::plugins::redis::examine::examine;
 use server::plugins::redis::{Options, Redis};
 use server::storage::cache::{Cache, Identity};
-use server::storage::{Finding, Level};
+use server::storage::finding::{Finding, Level};
 use server::telemetry::metrics::Metrics;
 
 use crate::client::Client;

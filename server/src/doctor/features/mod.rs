@@ -18,7 +18,7 @@ use futures_util::future::join_all;
 use super::Subject;
 use crate::config::{Config, Environment};
 use crate::node::Listening;
-use crate::storage::{Finding, Level};
+use crate::storage::finding::{Finding, Level};
 use crate::tls::Trust;
 use names::Names;
 

@@ -4,7 +4,7 @@ use super::site::{Site, Visit};
 use super::{Context, Problem, findings};
 use crate::config::Uri;
 use crate::http::{probe, web_client_folder};
-use crate::storage::Finding;
+use crate::storage::finding::Finding;
 
 const DISABLED: &str = "disabled";
 const NO_LISTENER: &str = "disabled: listen.http is empty";

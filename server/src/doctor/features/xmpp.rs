@@ -10,7 +10,7 @@ use crate::config::{MUC_LABEL, Network, PUBSUB_LABEL, S2sTls, TlsMode};
 use crate::doctor::dns::is_local_name;
 use crate::doctor::listeners::own;
 use crate::doctor::talk::{self, Chain, Peer};
-use crate::storage::{Finding, Level};
+use crate::storage::finding::{Finding, Level};
 use crate::tls::{Trust, ascii};
 
 pub async fn examine(context: &Context<'_>, domain: &str) -> Vec<Finding> {

@@ -8,10 +8,10 @@ use xmpp_core::{BareJid, Element, Jid, Stanza, Type, ns};
 
 use crate::accounts::AccountInfo;
 use crate::accounts::reports::{self, Report};
+use crate::clock::Millis;
 use crate::config::Config;
 use crate::random::random_id;
 use crate::router::Router;
-use crate::storage::Millis;
 
 const REPORTING: &str = "urn:xmpp:reporting:1";
 /// Version 0.2 of the XEP, in which the reason is a child element.

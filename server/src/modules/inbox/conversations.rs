@@ -14,13 +14,14 @@ use super::read_position::{ReadPosition, Synchronized};
 use super::replay::{Event, EventKind, Replay};
 use crate::accounts::AccountInfo;
 use crate::archive::reference::Reference;
+use crate::clock::Millis;
 use crate::muc::log::Message;
 use crate::muc::record::rooms_of;
 use crate::router::{Router, stanza_error, wait};
 use crate::storage::archive::{End, Filter};
 use crate::storage::inbox::{CONVERSATION_SETTINGS, ReadMark, Settings};
 use crate::storage::records::{decode, encode};
-use crate::storage::{AccountNumber, MessageId, Millis, RemoteJidHash, Saved, StoreError, Write};
+use crate::storage::{AccountNumber, MessageId, RemoteJidHash, Saved, StoreError, Write};
 
 pub const INBOX: &str = "inbox";
 pub const ARCHIVE: &str = "archive";

@@ -5,9 +5,9 @@ use xmpp_core::{Element, Jid, Stanza, StanzaError, Type, date};
 
 use super::conversations::{self, ARCHIVE, BIN, Conversation, Conversations, DELETED};
 use super::{counts, cut, send};
+use crate::clock::Millis;
 use crate::router::forwarded;
 use crate::router::hooks::{Iq, IqResult};
-use crate::storage::Millis;
 
 pub const INBOX: &str = "erlang-solutions.com:xmpp:inbox:0";
 pub const CONVERSATION: &str = "erlang-solutions.com:xmpp:inbox:0#conversation";

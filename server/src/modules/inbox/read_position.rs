@@ -5,10 +5,11 @@ use std::collections::HashMap;
 
 use xmpp_core::{BareJid, Element, ns};
 
+use crate::clock::Millis;
 use crate::router::StanzaIds;
 use crate::storage::inbox::ReadMark;
 use crate::storage::pubsub::{ItemFilter, NodeFilter};
-use crate::storage::{AccountNumber, MessageId, Millis, Store, StoreError};
+use crate::storage::{AccountNumber, MessageId, Store, StoreError};
 
 /// The newest items of the PEP node that are read.
 const ITEMS: u64 = 10_000;

@@ -6,7 +6,8 @@ use std::collections::{HashMap, HashSet};
 use xmpp_core::{BareJid, Stanza};
 
 use crate::archive::reference::{Reference, has_content, is_tombstone, sender_ids};
-use crate::storage::{MessageId, Millis};
+use crate::clock::Millis;
+use crate::storage::MessageId;
 
 /// An archived stanza, reduced to the parts that the inbox needs.
 pub struct Event {

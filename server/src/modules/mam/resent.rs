@@ -8,11 +8,12 @@ use lru::LruCache;
 use parking_lot::Mutex;
 use xmpp_core::{Stanza, date, ns};
 
+use crate::clock::Millis;
 use crate::router::hooks::{Answer, RoutedStanza, Sender, Verdict};
 use crate::router::routes::fingerprint;
 use crate::router::{Router, wait};
 use crate::storage::archive::{End, Filter};
-use crate::storage::{Millis, Owner, StoreError};
+use crate::storage::{Owner, StoreError};
 
 /// Messages of a conversation that are looked through, and how many of them are read at a time.
 const LATEST: usize = 4_096;

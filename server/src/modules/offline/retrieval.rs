@@ -9,12 +9,13 @@ use xmpp_core::{Element, Jid, Stanza, StanzaError, date, forms, ns};
 use crate::accounts::AccountInfo;
 use crate::accounts::privacy::Traffic;
 use crate::archive::put_results;
+use crate::future::Fut;
 use crate::module_registry::{Identity, info};
 use crate::router::backlog::OfflineCursor;
 use crate::router::hooks::{Iq, IqResult};
 use crate::router::{Router, stanza_error};
 use crate::session::{Delivery, Session};
-use crate::storage::{Fut, MessageId, Saved, StoreError};
+use crate::storage::{MessageId, Saved, StoreError};
 
 pub const FLEXIBLE_OFFLINE: &str = "http://jabber.org/protocol/offline";
 /// The headers of one answer, oldest first. A client gets the next ones after it has removed these messages.

@@ -8,11 +8,11 @@ use xmpp_core::{Element, StanzaError, ns};
 
 use super::{PushModule, check_size};
 use crate::commands::{self, Commands, Completed, Offered};
+use crate::future::Fut;
 use crate::module_registry::{Identity, Service, info};
 use crate::random::random_id;
 use crate::router::hooks::{Answer, AnswerIq, Iq, IqResult};
 use crate::router::{Router, stanza_error};
-use crate::storage::Fut;
 use crate::storage::push::{Endpoint, GatewayNode, PushRecord};
 
 const NAME: &str = "Push";

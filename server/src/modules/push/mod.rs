@@ -10,9 +10,10 @@ use xmpp_core::forms::Submitted;
 use xmpp_core::{BareJid, Element, Jid, Stanza, StanzaError, ns};
 
 use crate::config::{Config, PUSH_LABEL};
+use crate::devices::push::change;
 use crate::module_registry::{Module, RegistryBuilder, Scope};
 use crate::muc::record::rooms_of;
-use crate::push::{Push, change, tigase};
+use crate::push::{Push, tigase};
 use crate::router::hooks::{
     Answer, AnswerIq, Delivered, Iq, IqResult, OnDelivered, OnSession, OwnCopies, RoomBatch, RoomMessage,
     RoomReader,

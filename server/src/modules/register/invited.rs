@@ -5,9 +5,9 @@ use std::sync::Arc;
 use xmpp_core::{BareJid, StanzaError};
 
 use super::{Register, refusal};
-use crate::invites::Invite;
 use crate::router::hooks::{IqResult, Registrant};
 use crate::router::{Router, stanza_error};
+use crate::storage::invites::Invite;
 use crate::storage::subscription::Verb;
 
 impl Register {

@@ -10,13 +10,14 @@ use xmpp_core::{Jid, Type};
 use super::follower::{Follower, Gap, Standing};
 use super::view::{Changes, View};
 use super::{Event, Replica, ReplicaHandle};
+use crate::clock::Millis;
 use crate::muc::log::{Mark, Message};
 use crate::muc::occupant::{Note, Occupant, Reader, absence, delivery, status_message};
 use crate::router::Router;
 use crate::router::routes::GUEST_PATIENCE;
 use crate::session::Delivery;
 use crate::storage::archive::{End, Filter};
-use crate::storage::{AccountNumber, MessageId, Millis, StoreError};
+use crate::storage::{AccountNumber, MessageId, StoreError};
 use crate::telemetry::bound::Bound;
 
 /// Followers that took nothing are tried again after a pause that doubles between these.

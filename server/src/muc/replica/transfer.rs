@@ -7,10 +7,11 @@ use xmpp_core::Stanza;
 
 use super::Replica;
 use super::follower::{Gap, Standing};
+use crate::clock::Millis;
 use crate::muc::occupant::{Occupant, Seat};
 use crate::muc::wire::{Action, Outcome, Reply, shared};
 use crate::session::{Delivery, Session};
-use crate::storage::{MessageId, Millis};
+use crate::storage::MessageId;
 
 /// About what an occupant of a position takes.
 const OCCUPANT_BYTES: usize = 64;

@@ -5,13 +5,13 @@ use std::sync::{Arc, OnceLock};
 
 use xmpp_core::{BareJid, Jid, Stanza};
 
+use crate::clock::Millis;
 use crate::muc::affiliation::Role;
 use crate::muc::is_light;
 use crate::muc::log::Log;
 use crate::muc::occupant::Occupant;
 use crate::muc::wire::{Position, RoomState};
 use crate::session::{Addressing, Delivery};
-use crate::storage::Millis;
 
 /// With fewer occupants, writing all their presences anew for each joiner costs little.
 const LARGE: usize = 128;

@@ -7,13 +7,12 @@ use xmpp_core::{Element, StanzaError, ns};
 
 use super::stored::MemberChanges;
 use super::{Actor, Room, child_named, parse_jid, reason_in};
+use crate::clock::{DAY, Millis};
 use crate::muc::affiliation::Affiliation;
 use crate::muc::config::{TEXT_BYTES, var, within};
 use crate::muc::occupant::{Note, Occupant, status_message};
 use crate::muc::record::{Destroyed, Record};
 use crate::muc::wire::{Audience, Entry, RoomState};
-use crate::retention::DAY;
-use crate::storage::Millis;
 
 const LISTS: [(&str, &str, Affiliation); 2] =
     [("roomadmins", "Admins", Affiliation::Admin), ("roomowners", "Owners", Affiliation::Owner)];

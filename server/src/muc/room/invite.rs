@@ -7,11 +7,11 @@ use xmpp_core::{BareJid, Condition, Element, Jid, Kind, Stanza, StanzaError, Typ
 
 use super::stored::MemberChanges;
 use super::{Actor, Room, parse_jid, reason_in};
+use crate::clock::Millis;
 use crate::muc::affiliation::Affiliation;
 use crate::muc::occupant::Note;
 use crate::muc::store_away;
 use crate::random::random_id;
-use crate::storage::Millis;
 
 /// Invitations that a room remembers, to recognize duplicates and bounces.
 const REMEMBERED: usize = 256;

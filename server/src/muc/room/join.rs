@@ -7,6 +7,7 @@ use xmpp_core::{BareJid, Condition, Element, ErrorType, Jid, Stanza, StanzaError
 
 use super::stored::MemberChanges;
 use super::{Room, child_named};
+use crate::clock::Millis;
 use crate::muc::affiliation::{Affiliation, Role};
 use crate::muc::config::RoomConfig;
 use crate::muc::log::{Log, Message};
@@ -15,7 +16,6 @@ use crate::muc::occupant::{Note, Occupant, Seat};
 use crate::muc::record::Record;
 use crate::muc::wire::Joiner;
 use crate::percent;
-use crate::storage::Millis;
 use crate::storage::archive::{End, Filter};
 use crate::storage::refusal::KEY_BYTES;
 use crate::telemetry::bound::Bound;

@@ -5,12 +5,13 @@ use ahash::{HashMap, HashSet};
 use xmpp_core::{BareJid, StanzaError};
 
 use super::{Room, Tenure};
+use crate::clock::Millis;
 use crate::muc::log::{Message, RequestId};
 use crate::muc::store_away;
 use crate::muc::wire::{Action, Request};
 use crate::router::{RETRY_MAX_AGE, retry_fingerprint};
 use crate::storage::archive::{End, Filter};
-use crate::storage::{Millis, RemoteJidHash, StoreError};
+use crate::storage::{RemoteJidHash, StoreError};
 
 /// Twice as many messages as one session can have unacknowledged by default.
 const RETRIED: usize = 128;

@@ -2,7 +2,8 @@
 
 use std::error::Error;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+use std::sync::atomic::AtomicU64;
+use std::sync::atomic::Ordering::Relaxed;
 use std::time::Instant;
 
 use parking_lot::Mutex;
@@ -16,8 +17,9 @@ use tokio::sync::Notify;
 
 use super::token::Tokens;
 use super::{Options, Sasl, words};
-use crate::storage::events::{StreamStatus, Topic};
+use crate::storage::events::StreamStatus;
 use crate::storage::{InState, Operation, Plugin, Pooled, StoreObserver};
+use crate::topic::Topic;
 
 /// What both producers know.
 pub struct State {

@@ -12,8 +12,9 @@ use rdkafka::producer::Producer;
 
 use super::token::{PRINCIPAL, Token};
 use super::{Kafka, Options};
-use crate::storage::Finding;
-use crate::storage::events::{EventStream, Topic};
+use crate::storage::events::EventStream;
+use crate::storage::finding::Finding;
+use crate::topic::Topic;
 
 const CHECK: &str = "kafka";
 const LIMIT: Duration = Duration::from_secs(5);

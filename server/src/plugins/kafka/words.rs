@@ -2,7 +2,7 @@
 
 use rdkafka::error::{KafkaError, RDKafkaErrorCode as Code};
 
-use crate::storage::events::Topic;
+use crate::topic::Topic;
 
 /// The settings are such that nothing can be made of them.
 pub fn unusable(brokers: &str, error: &KafkaError) -> String {

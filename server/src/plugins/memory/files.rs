@@ -2,6 +2,7 @@
 
 use super::Memory;
 use super::state::State;
+use crate::clock::Millis;
 use crate::storage::*;
 
 impl Files for Memory {

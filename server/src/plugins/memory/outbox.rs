@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 
 use super::Memory;
 use super::state::State;
+use crate::clock::Millis;
+use crate::future::Fut;
 use crate::storage::outbox::{AccountEvent, PackedRow, Packer};
 use crate::storage::*;
 

@@ -6,8 +6,9 @@ use xmpp_core::{BareJid, Jid};
 
 use super::Memory;
 use super::state::State;
+use crate::clock::Millis;
 use crate::storage::pubsub::*;
-use crate::storage::{AccountNumber, Millis, Rosters, StoreError, StoreFut, Users, Written};
+use crate::storage::{AccountNumber, Rosters, StoreError, StoreFut, Users, Written};
 
 #[derive(Default)]
 pub struct PubsubNodes {

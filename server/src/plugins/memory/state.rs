@@ -10,6 +10,7 @@ use xmpp_core::{BareJid, Jid};
 use super::outbox::Rows;
 use super::pubsub::PubsubNodes;
 use super::roster::OwnRoster;
+use crate::clock::Millis;
 use crate::storage::archive::{Filter, words};
 use crate::storage::leases::OwnLeases;
 use crate::storage::refusal::check_key;

@@ -16,6 +16,7 @@ use super::pool::Query;
 use super::rows::{SavedRow, saved};
 use super::spans::Span;
 use super::text::lexemes;
+use crate::clock::Millis;
 use crate::storage::archive::{DISORDER, End, Filter, Keep, Tended};
 use crate::storage::*;
 

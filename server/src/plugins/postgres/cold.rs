@@ -4,6 +4,7 @@
 
 use super::Postgres;
 use super::read::bounded;
+use crate::clock::Millis;
 use crate::plugins::cold_rows::{BothRow, FileRow, PartRow, both, file, part};
 use crate::storage::archive::End;
 use crate::storage::*;

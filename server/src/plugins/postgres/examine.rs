@@ -7,12 +7,12 @@ use sqlx::Connection;
 use sqlx::postgres::PgConnection;
 use tokio::time::Instant;
 
-use super::Options;
 use super::connect::{self, Opening, Session};
 use super::locks::Locks;
 use super::primary::{State, history};
-use super::{replication, schema};
-use crate::storage::{Finding, SchemaStatus, StoreError};
+use super::{Options, replication, schema};
+use crate::storage::finding::Finding;
+use crate::storage::{SchemaStatus, StoreError};
 
 const CHECK: &str = "postgres";
 /// From here on a database is slow for each of its writes; and a clock is wrong.

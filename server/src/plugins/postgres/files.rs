@@ -2,6 +2,7 @@
 
 use super::Postgres;
 use super::read::bounded;
+use crate::clock::Millis;
 use crate::storage::*;
 
 type FileRow =

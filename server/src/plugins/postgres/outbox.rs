@@ -5,6 +5,8 @@ use sqlx::postgres::PgConnection;
 use super::failure::Failure;
 use super::writer::now;
 use super::{Options, Postgres};
+use crate::clock::Millis;
+use crate::future::Fut;
 use crate::storage::outbox::{AccountEvent, PackedRow, Packer};
 use crate::storage::*;
 

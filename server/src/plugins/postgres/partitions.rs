@@ -14,11 +14,11 @@
 
 use std::time::Duration;
 
-use super::Postgres;
-use super::late;
 use super::pool::Pool;
+use super::{Postgres, late};
+use crate::clock::Millis;
 use crate::storage::archive::{Keep, Tended};
-use crate::storage::{Lease, Millis, StoreError};
+use crate::storage::{Lease, StoreError};
 
 /// How often it is tried to get the tables to oneself for a moment, and how long others have them meanwhile.
 pub const ATTEMPTS: u32 = 10;

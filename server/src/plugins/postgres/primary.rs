@@ -23,7 +23,8 @@ use tokio::time::{Instant, sleep, timeout};
 
 use super::Options;
 use super::connect::{self, Opening, Server, Session};
-use crate::storage::{Failover, Fut, Lineage, StoreError};
+use crate::future::Fut;
+use crate::storage::{Failover, Lineage, StoreError};
 use history::{Commit, LastCommits};
 use stalls::{STALL, Stalls};
 pub use state_file::State;

@@ -1,15 +1,17 @@
 //! The way in which PostgreSQL runs the statements of `plugins/pubsub_sql.rs`.
 
+use std::sync::Arc;
+
 use sqlx::postgres::{PgArguments, PgRow};
 use sqlx::query::QueryAs;
 use sqlx::{AssertSqlSafe, FromRow, PgConnection, Row, TypeInfo, ValueRef};
 
-use super::Postgres;
 use super::failure::Failure;
+use super::pool::Pool;
 use crate::plugins::pubsub_sql::{Dialect, SqlReader, SqlRow, SqlTransaction, SqlValue};
 use crate::storage::StoreFut;
 
-impl SqlReader for Postgres {
+impl SqlReader for Arc<Pool> {
     const DIALECT: Dialect = Dialect {
         one_of: |array| format!("= ANY (ARRAY(SELECT json_array_elements_text({array}::json)))"),
         table_of: |array| format!("json_array_elements_text({array}::json)"),
@@ -26,12 +28,12 @@ impl SqlReader for Postgres {
     };
 
     fn rows(&self, sql: String, values: Vec<SqlValue>) -> StoreFut<'_, Vec<SqlRow>> {
-        Box::pin(async move { self.pool.all(|| query(&sql, &values)).await })
+        Box::pin(async move { self.all(|| query(&sql, &values)).await })
     }
 }
 
 impl SqlTransaction for PgConnection {
-    const DIALECT: Dialect = Postgres::DIALECT;
+    const DIALECT: Dialect = <Arc<Pool>>::DIALECT;
     type Failure = Failure;
 
     async fn rows(&mut self, sql: &str, values: &[SqlValue]) -> Result<Vec<SqlRow>, Failure> {

@@ -10,6 +10,7 @@ use xmpp_core::{BareJid, Jid};
 use super::Postgres;
 use super::archive::message_of;
 use super::rows::*;
+use crate::clock::Millis;
 use crate::storage::archive::End;
 use crate::storage::*;
 

@@ -2,7 +2,7 @@
 
 use sqlx::postgres::PgConnection;
 
-use crate::storage::Finding;
+use crate::storage::finding::Finding;
 
 const CHECK: &str = "replication";
 
@@ -70,7 +70,7 @@ fn finding(names: &str, commit: &str, standbys: usize, is_rds: bool) -> Finding 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::storage::Level;
+    use crate::storage::finding::Level;
 
     #[test]
     fn only_listed_standbys_in_the_required_number_are_synchronous() {

@@ -4,14 +4,14 @@ use std::time::Duration;
 
 use sqlx::postgres::PgConnection;
 
-use super::Options;
-use super::Postgres;
 use super::connect::{self, Opening};
 use super::failure::Named;
 use super::schema::{self, Part, STEPS};
+use super::{Options, Postgres};
+use crate::clock::Millis;
 use crate::plugins::steps::RELEASED;
 use crate::storage::schema::SeenServer;
-use crate::storage::{Finish, Millis, SchemaStatus, StoreError, StoreFut, Upgrade};
+use crate::storage::{Finish, SchemaStatus, StoreError, StoreFut, Upgrade};
 
 /// A server notes every five seconds that it can write. One that did not for so long has gone.
 const GONE_AFTER: Duration = Duration::from_secs(20);

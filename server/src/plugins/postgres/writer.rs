@@ -27,10 +27,9 @@ use super::primary::history::Commit;
 use super::primary::{Backend, Monitors, Primary};
 use super::settle::{self, Settled};
 use super::write_state::WriteState;
+use crate::clock::Millis;
 use crate::storage::doubt::Outcome;
-use crate::storage::{
-    AccountNumber, Crowded, Doubt, Draft, Fence, MessageId, Millis, Operation, Plugin, StoreError,
-};
+use crate::storage::{AccountNumber, Crowded, Doubt, Draft, Fence, MessageId, Operation, Plugin, StoreError};
 
 /// A commit has at most so many saves, messages or bytes of stanzas, and one save more.
 const COMMIT_JOBS: usize = 512;

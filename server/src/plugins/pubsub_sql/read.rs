@@ -2,10 +2,11 @@
 
 use xmpp_core::{BareJid, Jid};
 
-use super::SqlValue::{self, Number};
-use super::{SqlReader, SqlRow, list, text};
+use super::SqlValue::Number;
+use super::{SqlPubsub, SqlReader, SqlRow, SqlValue, list, text};
+use crate::clock::Millis;
 use crate::storage::pubsub::*;
-use crate::storage::{AccountNumber, Millis, StoreError, StoreFut};
+use crate::storage::{AccountNumber, StoreError, StoreFut};
 
 pub(super) const COUNTERS: &str = "n.sequence, audience, items, subscribers, n.bytes";
 /// A bare address has no space.
@@ -13,7 +14,7 @@ const NODE: &str = "service, name, number, version, account, config,
     (SELECT string_agg(jid || ' ' || state, ' ') FROM pubsub_entity WHERE node = number AND relation = 0)";
 const ITEM: &str = "id, i.sequence, published, publisher, i.bytes";
 
-impl<S: SqlReader> PubsubStore for S {
+impl<S: SqlReader> PubsubStore for SqlPubsub<S> {
     fn find_nodes<'a>(
         &'a self,
         filter: NodeFilter<'a>,
@@ -51,7 +52,7 @@ impl<S: SqlReader> PubsubStore for S {
         let values =
             [limit as u64, after.map_or(0, |after| after.number)].map(Number).into_iter().chain(more);
         read(
-            self,
+            &self.0,
             format!("SELECT {COUNTERS}, {NODE} FROM pubsub_node n WHERE {condition} LIMIT $1"),
             values.collect(),
             node,
@@ -73,7 +74,7 @@ impl<S: SqlReader> PubsubStore for S {
         let values = [filter.node, filter.after, filter.before, filter.since, filter.limit].map(Number);
         let values = values.into_iter().chain(filter.ids.map(list)).collect();
         Box::pin(async move {
-            let mut items = read(self, sql, values, item).await?;
+            let mut items = read(&self.0, sql, values, item).await?;
             items.sort_by_key(|item| item.sequence);
             Ok(items)
         })
@@ -82,7 +83,7 @@ impl<S: SqlReader> PubsubStore for S {
     fn count_items(&self, node: u64, since: Millis, before: u64) -> StoreFut<'_, u64> {
         let sql =
             "SELECT count(*) FROM pubsub_item WHERE node = $1 AND published + 0 >= $2 AND sequence < $3";
-        let rows = self.rows(sql.into(), [node, since, before].map(Number).into());
+        let rows = self.0.rows(sql.into(), [node, since, before].map(Number).into());
         Box::pin(async { Ok(rows.await?.first_mut().map_or(0, SqlRow::number)) })
     }
 
@@ -97,7 +98,7 @@ impl<S: SqlReader> PubsubStore for S {
             AND i.sequence = (SELECT max(sequence) FROM pubsub_item WHERE node = number) LIMIT $2",
             (S::DIALECT.one_of)("$1")
         );
-        read(self, sql, vec![list(services), Number(limit as u64)], |row| Some((node(row)?, item(row)?)))
+        read(&self.0, sql, vec![list(services), Number(limit as u64)], |row| Some((node(row)?, item(row)?)))
     }
 
     fn subscriptions<'a>(&'a self, node: u64, of: Option<&'a BareJid>) -> StoreFut<'a, Vec<(Jid, String)>> {
@@ -105,7 +106,7 @@ impl<S: SqlReader> PubsubStore for S {
         let sql =
             format!("SELECT jid, state FROM pubsub_entity WHERE node = $1 AND {condition} ORDER BY jid");
         let values = [Number(node)].into_iter().chain(of.map(text)).collect();
-        read(self, sql, values, |row| Some((Jid::parse_stored(&row.text()).ok()?, row.text())))
+        read(&self.0, sql, values, |row| Some((Jid::parse_stored(&row.text()).ok()?, row.text())))
     }
 
     fn hidden_from<'a>(&'a self, accounts: &'a [BareJid], viewer: &'a Jid) -> StoreFut<'a, Vec<BareJid>> {
@@ -117,7 +118,7 @@ impl<S: SqlReader> PubsubStore for S {
             (S::DIALECT.table_of)("$1")
         );
         let values = vec![list(accounts), text(viewer.bare_str()), text(viewer), text(viewer.domain())];
-        read(self, sql, values, |row| BareJid::parse_stored(&row.text()).ok())
+        read(&self.0, sql, values, |row| BareJid::parse_stored(&row.text()).ok())
     }
 }
 

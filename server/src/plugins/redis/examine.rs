@@ -10,7 +10,7 @@ use tokio::time::{Instant, timeout};
 use super::Options;
 use super::link::Link;
 use super::sentinel::Sentinels;
-use crate::storage::Finding;
+use crate::storage::finding::Finding;
 
 const CHECK: &str = "redis";
 const LIMIT: Duration = Duration::from_secs(2);

@@ -5,7 +5,7 @@ use aws_sdk_s3::types::{BucketVersioningStatus, ExpirationStatus, LifecycleRule,
 use tokio::time::timeout;
 
 use super::S3;
-use crate::storage::Finding;
+use crate::storage::finding::Finding;
 
 const CHECK: &str = "s3";
 

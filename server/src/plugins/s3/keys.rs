@@ -7,7 +7,7 @@ use parking_lot::Mutex;
 
 use super::Options;
 use crate::plugins::aws::{Chain, ChainError, REQUEST_TIME};
-use crate::storage::Finding;
+use crate::storage::finding::Finding;
 
 const CHECK: &str = "s3 credentials";
 

@@ -16,8 +16,9 @@ use sqlx::{Connection, Executor, SqliteConnection};
 use xmpp_core::date::format_utc;
 
 use super::packed::{Pair, pack_owners, pack_pairs};
+use crate::clock::Millis;
 use crate::storage::outbox::PackedRow;
-use crate::storage::{Draft, MessageId, Millis, Owner};
+use crate::storage::{Draft, MessageId, Owner};
 
 const TIME_BYTES: usize = "2026-11-21T11:50:00.123Z".len();
 

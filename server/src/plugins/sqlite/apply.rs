@@ -21,9 +21,10 @@ use super::logouts::{self, Logout};
 use super::outbox::{self, Events};
 use super::schema;
 use super::writer::time;
+use crate::clock::Millis;
 use crate::plugins::pubsub_sql;
 use crate::storage::outbox::AccountEvent;
-use crate::storage::{AccountNumber, Finish, MessageId, Millis, StoreError, Write, Written};
+use crate::storage::{AccountNumber, Finish, MessageId, StoreError, Write, Written};
 use sides::Sides;
 
 /// A write of the server, or one of the store's own.

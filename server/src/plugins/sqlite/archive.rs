@@ -10,6 +10,7 @@ use super::Sqlite;
 use super::apply::Change;
 use super::read::{SavedRow, saved};
 use super::text::matching;
+use crate::clock::Millis;
 use crate::storage::archive::{DISORDER, End, Filter};
 use crate::storage::*;
 

@@ -6,6 +6,7 @@ use super::Sqlite;
 use super::apply::Change;
 use super::packed::unpack_owners;
 use super::read::millis;
+use crate::clock::Millis;
 use crate::plugins::cold_rows::{BothRow, FileRow, PartRow, both, file, part};
 use crate::storage::archive::End;
 use crate::storage::*;

@@ -11,7 +11,8 @@ use xmpp_core::date::format_utc;
 use super::maintenance::json;
 use super::packed::{Owners, Pair, unpack_owners};
 use super::unindexed_tail::Entry;
-use crate::storage::{AccountNumber, MessageId, Millis, RemoteJidHash, Written};
+use crate::clock::Millis;
+use crate::storage::{AccountNumber, MessageId, RemoteJidHash, Written};
 
 /// Deletes the entries of what was taken. Gives the pairs that were there.
 pub async fn delete_taken(

@@ -5,6 +5,7 @@ use xmpp_core::date::format_utc;
 use super::Sqlite;
 use super::failure::Named;
 use super::read::millis;
+use crate::clock::Millis;
 use crate::storage::*;
 
 type FileRow =

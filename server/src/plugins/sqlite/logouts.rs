@@ -12,7 +12,8 @@ use xmpp_core::date::format_utc;
 
 use super::delete::parsed;
 use super::writer::Answer;
-use crate::storage::{AccountNumber, Millis, Written};
+use crate::clock::Millis;
+use crate::storage::{AccountNumber, Written};
 
 /// One waits for others for so long, if any were written so lately.
 const INTERVAL: Duration = Duration::from_millis(20);

@@ -10,6 +10,8 @@ use super::delete::parsed;
 use super::failure::Failure;
 use super::open::Options;
 use super::read::millis;
+use crate::clock::Millis;
+use crate::future::Fut;
 use crate::storage::outbox::{AccountEvent, Gate, PackedRow, Packer};
 use crate::storage::*;
 

@@ -1,15 +1,23 @@
 //! The way in which SQLite runs the statements of `plugins/pubsub_sql.rs`.
 
+use std::sync::Arc;
+
 use sqlx::query::QueryAs;
 use sqlx::sqlite::{SqliteArguments, SqliteRow};
 use sqlx::{AssertSqlSafe, FromRow, Row, SqliteConnection, TypeInfo, ValueRef};
 
-use super::Sqlite;
-use super::failure::Failure;
+use super::failure::{Failure, Named};
+use super::read::all;
+use super::readers::Readers;
 use crate::plugins::pubsub_sql::{Dialect, SqlReader, SqlRow, SqlTransaction, SqlValue};
 use crate::storage::StoreFut;
 
-impl SqlReader for Sqlite {
+pub struct PubsubReader {
+    pub readers: Arc<Readers>,
+    pub named: Named,
+}
+
+impl SqlReader for PubsubReader {
     const DIALECT: Dialect = Dialect {
         one_of: |array| format!("IN (SELECT value FROM json_each({array}))"),
         table_of: |array| format!("json_each({array})"),
@@ -18,12 +26,12 @@ impl SqlReader for Sqlite {
     };
 
     fn rows(&self, sql: String, values: Vec<SqlValue>) -> StoreFut<'_, Vec<SqlRow>> {
-        Box::pin(async move { self.all(query(&sql, &values)).await })
+        Box::pin(async move { all(&self.readers, &self.named, query(&sql, &values)).await })
     }
 }
 
 impl SqlTransaction for SqliteConnection {
-    const DIALECT: Dialect = Sqlite::DIALECT;
+    const DIALECT: Dialect = PubsubReader::DIALECT;
     type Failure = Failure;
 
     async fn rows(&mut self, sql: &str, values: &[SqlValue]) -> Result<Vec<SqlRow>, Failure> {

@@ -15,7 +15,9 @@ use super::Sqlite;
 use super::apply::Change;
 use super::failure::Named;
 use super::packed::unpack_owners;
+use super::readers::Readers;
 use super::write_state::{Counted, WaitingCount};
+use crate::clock::Millis;
 use crate::storage::*;
 
 /// How often an owner's messages are counted while entries are made and deleted, until a count is exact.
@@ -252,11 +254,7 @@ impl Sqlite {
         &self,
         query: Query<'_, T>,
     ) -> Result<Vec<T>, StoreError> {
-        let read = async {
-            let mut reader = self.readers.get().await?;
-            query.fetch_all(&mut *reader).await.inspect_err(|_| reader.discard())
-        };
-        self.named.reading(read).await.map_err(|error| self.named.error(&error))
+        all(&self.readers, &self.named, query).await
     }
 
     async fn shared(&self, name: &str) -> Result<Option<Vec<u8>>, StoreError> {
@@ -386,4 +384,17 @@ pub fn saved(row: SavedRow, owner: AccountNumber, named: &Named) -> Result<Saved
 
 pub fn millis(text: &str, named: &Named) -> Result<Millis, StoreError> {
     parse_utc(text).ok_or_else(|| named.damaged(format!("the time {text:?} is none")))
+}
+
+/// Returns all rows of a query.
+pub(super) async fn all<T: Send + Unpin + for<'r> FromRow<'r, SqliteRow>>(
+    readers: &Readers,
+    named: &Named,
+    query: Query<'_, T>,
+) -> Result<Vec<T>, StoreError> {
+    let read = async {
+        let mut reader = readers.get().await?;
+        query.fetch_all(&mut *reader).await.inspect_err(|_| reader.discard())
+    };
+    named.reading(read).await.map_err(|error| named.error(&error))
 }

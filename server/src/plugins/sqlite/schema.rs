@@ -10,8 +10,9 @@ use xmpp_core::date::parse_utc;
 use super::Sqlite;
 use super::apply::Change;
 use super::failure::Named;
+use crate::clock::Millis;
 use crate::plugins::steps::{Step, Steps, refuse_newer};
-use crate::storage::{Finish, Millis, SchemaStatus, StoreError, StoreFut, Upgrade};
+use crate::storage::{Finish, SchemaStatus, StoreError, StoreFut, Upgrade};
 
 /// The schema. What was released is never changed.
 pub static STEPS: Steps = Steps {

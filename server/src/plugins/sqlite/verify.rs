@@ -8,6 +8,7 @@ use xmpp_core::date::parse_utc;
 use super::Sqlite;
 use super::delete::{NEEDED, parsed};
 use super::packed::{Owners, Range, unpack_owners, unpack_ranges};
+use crate::clock::Millis;
 use crate::storage::archive::DISORDER;
 use crate::storage::*;
 

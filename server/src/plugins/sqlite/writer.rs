@@ -29,9 +29,8 @@ use super::packed::{Owners, Pair};
 use super::readers::Readers;
 use super::unindexed_tail::Row;
 use super::write_state::WriteState;
-use crate::storage::{
-    AccountNumber, Crowded, Draft, MessageId, Millis, Operation, Plugin, StoreError, Written,
-};
+use crate::clock::Millis;
+use crate::storage::{AccountNumber, Crowded, Draft, MessageId, Operation, Plugin, StoreError, Written};
 
 /// A commit has at most so many jobs, messages or bytes of stanzas, and one job more.
 const COMMIT_JOBS: usize = 512;

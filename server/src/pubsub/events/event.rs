@@ -6,11 +6,11 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Element, Stanza, Type, date, ns};
 
 use super::order::{Key, Stamp};
+use crate::clock::Millis;
 use crate::pubsub::config::Field;
 use crate::pubsub::node::Node;
 use crate::random::random_id;
 use crate::session::{Addressing, Delivery};
-use crate::storage::Millis;
 use crate::storage::pubsub::{NodeChange, PubsubItem, Removal};
 
 #[derive(Clone, Serialize, Deserialize)]

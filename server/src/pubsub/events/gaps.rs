@@ -15,11 +15,12 @@ use xmpp_core::ns;
 use super::event::{Event, key_of};
 use super::listener::MARGIN;
 use super::{PeerMessage, Wire, send};
+use crate::clock::Millis;
 use crate::pubsub::node::{Node, Nodes};
 use crate::pubsub::{Pubsub, Request};
 use crate::router::Router;
+use crate::storage::StoreError;
 use crate::storage::pubsub::{ItemFilter, NodeFilter};
-use crate::storage::{Millis, StoreError};
 
 const WATCH_EVERY: Duration = Duration::from_secs(1);
 const WATCH_ALONE_EVERY: Duration = Duration::from_secs(60);

@@ -19,12 +19,12 @@ use xmpp_core::{BareJid, Jid};
 use super::event::Notice;
 use super::order::Stamp;
 use super::owed::{Owed, Reading};
-use crate::capabilities::Info;
+use crate::clock::Millis;
 use crate::pubsub::Pubsub;
 use crate::pubsub::views::Shown;
 use crate::router::Router;
+use crate::router::hooks::ClientFeatures;
 use crate::session::Session;
-use crate::storage::Millis;
 
 const QUEUE_BYTES: usize = 1 << 20;
 /// Reads that may be owed, and items that may be ahead of their events.
@@ -51,7 +51,7 @@ pub enum Recipient {
 #[derive(Default)]
 pub struct ListenerState {
     /// Its client's capabilities, while it is available.
-    pub info: Option<Arc<Info>>,
+    pub info: Option<Arc<ClientFeatures>>,
     /// It had its last items on another server, and no event since then.
     pub resumed_since: Option<Millis>,
     pub shown: Shown,
@@ -74,7 +74,7 @@ pub struct Backlog {
 }
 
 enum Step {
-    Read(Vec<Owed>, Option<Arc<Info>>),
+    Read(Vec<Owed>, Option<Arc<ClientFeatures>>),
     Wait { has_moved: bool },
     End,
 }
@@ -184,7 +184,7 @@ impl Listener {
     async fn pay(
         self: &Arc<Self>,
         owed: &[Owed],
-        info: Option<Arc<Info>>,
+        info: Option<Arc<ClientFeatures>>,
         pubsub: &Arc<Pubsub>,
         router: &Arc<Router>,
     ) {

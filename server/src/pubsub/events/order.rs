@@ -9,7 +9,7 @@ use parking_lot::{Mutex, MutexGuard};
 use xmpp_core::BareJid;
 
 use super::event::{Event, Notice, Subject};
-use crate::storage::Millis;
+use crate::clock::Millis;
 
 const SHARDS: usize = 16;
 /// A shard remembers so many entries at least, and twice as many at most.

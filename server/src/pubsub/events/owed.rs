@@ -9,15 +9,16 @@ use xmpp_core::{BareJid, ns};
 use super::event::Notice;
 use super::listener::{Listener, Recipient};
 use crate::accounts::AccountInfo;
-use crate::capabilities::Info;
+use crate::clock::Millis;
 use crate::pubsub::access::{AccessModel, Rights};
 use crate::pubsub::cache::{LastItem, LastItems};
 use crate::pubsub::config::{Field, NEVER, ON_PRESENCE};
 use crate::pubsub::node::{Node, Nodes, SUBSCRIBED};
 use crate::pubsub::{Pubsub, Request};
 use crate::router::Router;
+use crate::router::hooks::ClientFeatures;
+use crate::storage::StoreError;
 use crate::storage::pubsub::{ItemFilter, NodeFilter, NodeRef};
-use crate::storage::{Millis, StoreError};
 
 /// Of one reading, and of one node in it. The client fetches the rest.
 const BYTES: u64 = 16 << 20;
@@ -49,14 +50,14 @@ pub struct Reading<'a> {
 type Done = Result<(), StoreError>;
 
 /// The nodes that a client asks for.
-pub fn notified(info: &Info) -> impl Iterator<Item = &str> {
+pub fn notified(info: &ClientFeatures) -> impl Iterator<Item = &str> {
     info.features().filter_map(|feature| feature.strip_suffix("+notify"))
 }
 
 impl<'a> Reading<'a> {
     pub fn new(
         listener: &'a Listener,
-        info: Option<&Info>,
+        info: Option<&ClientFeatures>,
         pubsub: &'a Arc<Pubsub>,
         router: &'a Arc<Router>,
     ) -> Reading<'a> {

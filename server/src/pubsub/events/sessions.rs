@@ -14,12 +14,12 @@ use xmpp_core::{BareJid, Jid, Type};
 use super::PeerMessage;
 use super::listener::{Listener, MARGIN, Recipient};
 use super::owed::{Owed, notified};
-use crate::capabilities::Info;
+use crate::clock::Millis;
 use crate::pubsub::Pubsub;
 use crate::pubsub::views::Shown;
 use crate::router::Router;
+use crate::router::hooks::ClientFeatures;
 use crate::session::Session;
-use crate::storage::Millis;
 
 /// Listeners that read from the store at one time.
 const READERS: usize = 8;
@@ -132,7 +132,7 @@ impl Pubsub {
         self: &Arc<Self>,
         jid: &Jid,
         account: &BareJid,
-        info: &Arc<Info>,
+        info: &Arc<ClientFeatures>,
         router: &Arc<Router>,
     ) {
         self.listeners
@@ -141,7 +141,12 @@ impl Pubsub {
     }
 
     /// Last items come once for each name while it stays available.
-    fn set_capabilities(self: &Arc<Self>, listener: &Arc<Listener>, info: Arc<Info>, router: &Arc<Router>) {
+    fn set_capabilities(
+        self: &Arc<Self>,
+        listener: &Arc<Listener>,
+        info: Arc<ClientFeatures>,
+        router: &Arc<Router>,
+    ) {
         let state = &mut *listener.state.lock();
         if state.info.as_ref().is_some_and(|before| Arc::ptr_eq(before, &info)) {
             return;

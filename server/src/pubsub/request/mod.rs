@@ -19,13 +19,14 @@ use super::config::NodeConfig;
 use super::node::Node;
 use super::{Pubsub, error, unsupported};
 use crate::accounts::AccountInfo;
+use crate::clock::Millis;
 use crate::config::Pubsub as Limits;
 use crate::router::hooks::{Iq, IqResult, Target};
 use crate::router::{Router, in_doubt, wait};
 use crate::session::Session;
+use crate::storage::StoreError;
 use crate::storage::pubsub::{NodeChange, NodeRef, Removal};
 use crate::storage::refusal::KEY_BYTES;
-use crate::storage::{Millis, StoreError};
 pub(super) use commit::Effect;
 pub use disco::FEATURES;
 

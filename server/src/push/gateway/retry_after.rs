@@ -6,8 +6,7 @@ use hyper::HeaderMap;
 use hyper::header::RETRY_AFTER;
 use xmpp_core::date::parse_utc;
 
-use crate::retention::DAY;
-use crate::storage::Millis;
+use crate::clock::{DAY, Millis};
 
 const MONTHS: [&str; 12] =
     ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];

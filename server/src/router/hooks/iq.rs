@@ -9,10 +9,10 @@ use xmpp_core::{BareJid, Element, Jid, Stanza, StanzaError};
 use super::Answer;
 use crate::accounts::AccountInfo;
 use crate::config::Config;
-use crate::invites::Invite;
+use crate::future::Fut;
 use crate::router::Router;
 use crate::session::Session;
-use crate::storage::Fut;
+use crate::storage::invites::Invite;
 
 /// An IQ get or set for the server or for an account of ours.
 pub struct Iq<'a> {

@@ -10,9 +10,9 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Jid};
 
 use super::{PeerReply, PeerRequest};
+use crate::future::Fut;
 use crate::router::Router;
 use crate::router::routes::WIRE_VERSION;
-use crate::storage::Fut;
 
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]

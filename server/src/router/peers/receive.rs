@@ -11,10 +11,10 @@ use tokio::sync::Semaphore;
 use xmpp_core::{BareJid, Jid, Kind, Stanza, Type};
 
 use super::{Audience, Number, PeerMessage, PeerReply, PeerRequest, SessionLocation};
+use crate::clock::Millis;
 use crate::router::Router;
 use crate::router::message::unavailable;
 use crate::session::{Delivery, Put, Session, Wants};
-use crate::storage::Millis;
 
 /// Questions and left-overs that may be under way at one time.
 const TASKS: usize = 4_096;

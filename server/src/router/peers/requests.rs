@@ -13,8 +13,8 @@ use xmpp_core::BareJid;
 
 use super::{PeerMessage, PeerReply, PeerRequest};
 use crate::accounts::PeerCaches;
+use crate::future::Fut;
 use crate::router::Router;
-use crate::storage::Fut;
 
 /// Questions that may wait for an answer at one time.
 const LIMIT: usize = 16_384;

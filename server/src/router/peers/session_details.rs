@@ -11,9 +11,9 @@ use cluster::{NodeId, SessionId};
 use futures_util::future::join_all;
 
 use super::{ANSWERED, Number, PeerReply, PeerRequest, SessionLocation};
+use crate::clock::Millis;
 use crate::router::Router;
 use crate::session::{End, Session};
-use crate::storage::Millis;
 
 /// So many sessions are asked about at one time, of all nodes together: an answer is some hundred kilobytes at most.
 pub const SLICE: usize = 1_024;

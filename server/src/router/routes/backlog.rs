@@ -8,12 +8,13 @@ use xmpp_core::{BareJid, ErrorType, Jid, Kind, Stanza, StanzaError, Type, ns};
 
 use super::queue::{Queue, Reading};
 use super::{Destination, GUEST_PATIENCE, Route, Signal};
+use crate::clock::Millis;
 use crate::router::backlog::add_delay;
 use crate::router::commit::Pending;
 use crate::router::hooks::{RoutedStanza, Sender};
 use crate::router::{Router, until_handled};
 use crate::session::Delivery;
-use crate::storage::{AccountNumber, MessageId, Millis, Owner, Saved, StoreError, Write};
+use crate::storage::{AccountNumber, MessageId, Owner, Saved, StoreError, Write};
 
 /// Stanzas read from the store at a time.
 const PAGE: usize = 128;

@@ -9,8 +9,8 @@ use cluster::{Entry, RESERVED_DOMAIN, SessionId, rendezvous};
 use xmpp_core::s2s::Pair;
 use xmpp_core::{BareJid, Jid, Stanza};
 
+use crate::clock::Millis;
 use crate::config::Several;
-use crate::storage::Millis;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Destination {

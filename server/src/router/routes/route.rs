@@ -10,9 +10,10 @@ use xmpp_core::{Jid, StanzaError};
 
 use super::Destination;
 use super::queue::{Queue, Size};
+use crate::clock::Millis;
 use crate::config;
 use crate::session::Delivery;
-use crate::storage::{AccountNumber, Millis};
+use crate::storage::AccountNumber;
 use crate::telemetry::bound::Bound;
 
 /// Saved stanzas that a route keeps in memory. More wait in the store alone.

@@ -8,9 +8,9 @@ use cluster::{LostSession, RESERVED_DOMAIN, SessionId};
 use xmpp_core::StanzaError;
 
 use super::{Destination, Signal};
-use crate::retention::{Accounts, DAY};
+use crate::clock::{DAY, Millis};
 use crate::router::Router;
-use crate::storage::{Account, MessageId, Millis, StoreError, Write};
+use crate::storage::{Account, AccountPager, MessageId, StoreError, Write};
 
 const EVERY: Duration = Duration::from_secs(60);
 const AFTER_ERROR: Duration = Duration::from_secs(2);
@@ -50,7 +50,7 @@ impl Router {
     }
 
     async fn sweep(self: &Arc<Self>) -> Result<(), StoreError> {
-        let mut accounts = Accounts::of(&*self.store, RESERVED_DOMAIN);
+        let mut accounts = AccountPager::of(&*self.store, RESERVED_DOMAIN);
         while let Some(account) = accounts.next().await? {
             let Some(destination) = Destination::of(&account.jid.jid()) else { continue };
             let (far_end, can_be_sent) = match &destination {

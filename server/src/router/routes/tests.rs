@@ -1,7 +1,7 @@
 use xmpp_core::{Stanza, Type};
 
 use super::*;
-use crate::retention::DAY;
+use crate::clock::DAY;
 use crate::router::hooks::{Answer, OnReceived, RoutedStanza, Verdict};
 use crate::storage::Users;
 use crate::testing::{TestCluster, TestServer, settle};

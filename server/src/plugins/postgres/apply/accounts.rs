@@ -5,9 +5,10 @@ use xmpp_core::BareJid;
 use xmpp_core::sasl::ScramSecret;
 
 use super::roster::Parties;
+use crate::clock::Millis;
 use crate::plugins::postgres::failure::{Failure, Named};
 use crate::plugins::postgres::rows::contact;
-use crate::storage::{AccountNumber, Millis, RosterLimits, StoreError, Written};
+use crate::storage::{AccountNumber, RosterLimits, StoreError, Written};
 
 /// Holds the account until the transaction's end. Refuses where there is none.
 pub async fn lock_jid(connection: &mut PgConnection, jid: &BareJid) -> Result<AccountNumber, Failure> {

@@ -3,8 +3,9 @@
 use sqlx::postgres::PgConnection;
 
 use super::lock;
+use crate::clock::Millis;
 use crate::plugins::postgres::failure::Failure;
-use crate::storage::{AccountNumber, ColdChange, ColdFile, ColdPart, MessageId, Millis, StoreError, Written};
+use crate::storage::{AccountNumber, ColdChange, ColdFile, ColdPart, MessageId, StoreError, Written};
 
 pub async fn apply(connection: &mut PgConnection, change: ColdChange) -> Result<Written, Failure> {
     match change {

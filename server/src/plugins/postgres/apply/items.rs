@@ -6,10 +6,11 @@ use sqlx::postgres::PgConnection;
 use xmpp_core::Jid;
 
 use super::lock;
+use crate::clock::Millis;
 use crate::plugins::postgres::failure::{Failure, Named};
 use crate::plugins::postgres::rows::full_jid;
 use crate::storage::refusal::check_key;
-use crate::storage::{AccountNumber, Millis, StoreError, Written};
+use crate::storage::{AccountNumber, StoreError, Written};
 
 pub async fn block(
     connection: &mut PgConnection,

@@ -5,10 +5,11 @@ use sqlx::Connection;
 use sqlx::postgres::PgConnection;
 
 use super::State;
+use crate::clock::Millis;
 use crate::plugins::postgres::connect::{self, Opening, Server, Session};
 use crate::plugins::postgres::writer::now;
 use crate::plugins::postgres::{Options, schema};
-use crate::storage::{Lineage, Millis, Mismatch, StoreError};
+use crate::storage::{Lineage, Mismatch, StoreError};
 
 /// The schema from which on a database has a lineage.
 pub const LINEAGE: u32 = 15;

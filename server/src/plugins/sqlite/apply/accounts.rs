@@ -6,10 +6,11 @@ use xmpp_core::date::format_utc;
 use xmpp_core::sasl::ScramSecret;
 
 use super::sides::Sides;
+use crate::clock::Millis;
 use crate::plugins::sqlite::failure::{Failure, Named};
 use crate::plugins::sqlite::read::contact;
 use crate::storage::subscription::Effect;
-use crate::storage::{AccountNumber, Millis, RosterLimits, StoreError, Written};
+use crate::storage::{AccountNumber, RosterLimits, StoreError, Written};
 
 pub async fn number(connection: &mut SqliteConnection, jid: &BareJid) -> Result<AccountNumber, Failure> {
     find(connection, jid).await?.ok_or(Failure::Refused(StoreError::no_account(jid)))

@@ -4,8 +4,9 @@ use serde_json::json;
 use sqlx::SqliteConnection;
 
 use super::exists;
+use crate::clock::Millis;
 use crate::plugins::sqlite::failure::Failure;
-use crate::storage::{AccountNumber, ColdChange, ColdFile, ColdPart, MessageId, Millis, StoreError, Written};
+use crate::storage::{AccountNumber, ColdChange, ColdFile, ColdPart, MessageId, StoreError, Written};
 
 pub async fn apply(connection: &mut SqliteConnection, change: ColdChange) -> Result<Written, Failure> {
     match change {

@@ -1,6 +1,7 @@
 //! Archives by peer: what a search through runs finds is what a look at every entry finds.
 
 use super::*;
+use crate::clock::Millis;
 use crate::storage::archive::{End, Filter};
 
 const OWNERS: u64 = 3;

@@ -1,6 +1,7 @@
 //! Search by words: what is found is what a store without an index finds.
 
 use super::*;
+use crate::clock::Millis;
 use crate::plugins::memory::Memory;
 use crate::storage::archive::{End, Filter};
 
