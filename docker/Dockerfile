@@ -19,10 +19,20 @@ COPY .cargo .cargo
 COPY xmpp-core/Cargo.toml xmpp-core/
 COPY cluster/Cargo.toml cluster/
 COPY server/Cargo.toml server/
+COPY server/backends/Cargo.toml server/backends/
+COPY server/base/Cargo.toml server/base/
+COPY server/config/Cargo.toml server/config/
+COPY server/modules/Cargo.toml server/modules/
+COPY server/net/Cargo.toml server/net/
+COPY server/router/Cargo.toml server/router/
+COPY server/services/Cargo.toml server/services/
+COPY server/storage/Cargo.toml server/storage/
+COPY server/telemetry/Cargo.toml server/telemetry/
+COPY server/transport/Cargo.toml server/transport/
 COPY tests/Cargo.toml tests/
 COPY tests/load/Cargo.toml tests/load/
 # Other people's crates are compiled for empty packages of ours, so that this layer changes only with Cargo's files.
-RUN for package in xmpp-core cluster server tests tests/load; do \
+RUN for package in xmpp-core cluster server server/*/ tests tests/load; do \
       mkdir -p $package/src && touch $package/src/lib.rs && sed -i '/^\[\[/,/^$/d' $package/Cargo.toml || exit; \
     done && mkdir server/src/bin && echo 'fn main() {}' >server/src/bin/meerkat.rs
 ARG FEATURES=full
@@ -39,7 +49,7 @@ COPY server server
 # Declared in this stage, so that another value keeps the layer of the dependencies.
 ARG MEERKAT_PROJECT_URL=""
 # Cargo goes by times, and the copied sources are older than the empty packages that it has compiled.
-RUN touch ./*/src/lib.rs server/src/bin/*.rs && \
+RUN touch ./*/src/lib.rs server/*/src/lib.rs server/src/bin/*.rs && \
     cargo build --locked --offline --profile dist -p server --no-default-features --features "$FEATURES" && \
     mkdir /out && cp target/*/dist/meerkat target/*/dist/meerkatctl /out/
 

@@ -16,10 +16,10 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use server::plugins::postgres::{self, Postgres};
-use server::plugins::sqlite::{Options, Sqlite};
-use server::storage::archive::{End, Filter, Keep, RemoteJidHash};
-use server::storage::{AccountNumber, Draft, Job, MessageId, Owner, Role, Store, Write, Written};
+use meerkat_backends::postgres::{self, Postgres};
+use meerkat_backends::sqlite::{Options, Sqlite};
+use meerkat_storage::archive::{End, Filter, Keep, RemoteJidHash};
+use meerkat_storage::{AccountNumber, Draft, Job, MessageId, Owner, Role, Store, Write, Written};
 use smallvec::smallvec;
 use sqlx::Connection;
 use sqlx::postgres::PgConnection;

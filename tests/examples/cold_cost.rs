@@ -8,12 +8,12 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use server::cold::{Bounds, Cold};
-use server::job_lease::JobLease;
-use server::plugins::disk::Disk;
-use server::plugins::sqlite::{Options, Sqlite};
-use server::storage::archive::{End, Filter};
-use server::storage::*;
+use meerkat_backends::sqlite::{Options, Sqlite};
+use meerkat_storage::archive::{End, Filter};
+use meerkat_storage::cold_archive::{Bounds, Cold};
+use meerkat_storage::disk::Disk;
+use meerkat_storage::jobs::lease::JobLease;
+use meerkat_storage::*;
 use smallvec::smallvec;
 use tempfile::TempDir;
 use xmpp_core::BareJid;

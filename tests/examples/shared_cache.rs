@@ -9,17 +9,17 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
+use meerkat_backends::postgres::Postgres;
+use meerkat_backends::redis::{Options, Redis};
+use meerkat_backends::sqlite::{self, Sqlite};
+use meerkat_config::redis_url::RedisUrl;
+use meerkat_router::account_cache::Accounts;
+use meerkat_router::account_cache::preferences::{COLLECTION, KEY};
+use meerkat_router::account_cache::shared::SharedAccounts;
+use meerkat_storage::{AccountNumber, RosterItem, Store, Subscription, Write, Written};
+use meerkat_telemetry::metrics::Metrics;
 use meerkat_tests::postgres::PostgresServer;
 use meerkat_tests::redis::{Kind, RedisServer};
-use server::accounts::Accounts;
-use server::accounts::preferences::{COLLECTION, KEY};
-use server::accounts::shared::SharedAccounts;
-use server::config::redis_url::RedisUrl;
-use server::plugins::postgres::Postgres;
-use server::plugins::redis::{Options, Redis};
-use server::plugins::sqlite::{self, Sqlite};
-use server::storage::{AccountNumber, RosterItem, Store, Subscription, Write, Written};
-use server::telemetry::metrics::Metrics;
 use tempfile::TempDir;
 use xmpp_core::{BareJid, Jid};
 
@@ -39,7 +39,7 @@ async fn main() {
         (
             "PostgreSQL",
             Arc::new(
-                Postgres::open(server::plugins::postgres::Options::new(&url).expect("a URL"))
+                Postgres::open(meerkat_backends::postgres::Options::new(&url).expect("a URL"))
                     .await
                     .expect("opens"),
             ),

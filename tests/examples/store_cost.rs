@@ -9,8 +9,8 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use server::plugins::sqlite::{Options, Sqlite};
-use server::storage::{AccountNumber, Draft, MessageId, OfflineQueue, Owner, Store, Write, Written};
+use meerkat_backends::sqlite::{Options, Sqlite};
+use meerkat_storage::{AccountNumber, Draft, MessageId, OfflineQueue, Owner, Store, Write, Written};
 use smallvec::smallvec;
 use tempfile::TempDir;
 use xmpp_core::BareJid;

@@ -58,7 +58,7 @@ def copies_are_current():
 @test
 def well_known_passwords():
     """the chart and the compose stack refuse the passwords that the server refuses"""
-    source = (ROOT / "server/src/config/credentials.rs").read_text().partition("const WELL_KNOWN")[2].partition("];")[0]
+    source = (ROOT / "server/config/src/credentials.rs").read_text().partition("const WELL_KNOWN")[2].partition("];")[0]
     known = " ".join(filter(None, re.findall(r'"(.*?)"', source)))
     for file in (CHART / "templates/_checks.tpl", ROOT / "docker/prepare"):
         if known not in file.read_text():

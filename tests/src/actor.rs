@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 use std::io::ErrorKind;
 use std::time::Duration;
 
-use server::streams::memory_socket::MemorySocket;
+use meerkat_net::socket::memory::MemorySocket;
 
 use crate::xml::{Heard, Node, StreamReader};
 

@@ -1,7 +1,7 @@
 //! Writes of PubSub for tests of stores.
 
-use server::storage::pubsub::*;
-use server::storage::{AccountNumber, Write};
+use meerkat_storage::pubsub::*;
+use meerkat_storage::{AccountNumber, Write};
 use xmpp_core::BareJid;
 
 pub const QUOTA: PubsubUsage = PubsubUsage { nodes: 3, bytes: 1_000 };

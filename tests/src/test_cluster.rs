@@ -8,8 +8,8 @@ use cluster::{
     Cluster, Disk, Member, MemberParts, MemoryDisk, MessageReceiver, NodeAddress, NodeId, SessionTable,
     Settings,
 };
+use meerkat_router::peers::{PeerReceiver, on_server_runtime};
 use server::node::ClusterParts;
-use server::router::peers::{PeerReceiver, on_server_runtime};
 
 /// How long they may take to become one.
 const PATIENCE: Duration = Duration::from_secs(20);

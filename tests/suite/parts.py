@@ -40,7 +40,8 @@ LONG = {"MEERKAT_OUTAGE_SECONDS": "60"}
 # What takes longest, in the order in which it begins, with how many processors it keeps busy, databases included. Everything
 # else takes one, for seconds. With more at a time all of it takes as long, and time limits are reached.
 LONGEST = {
-    "server": 1, "interop": 0.5, "kafka": 0.5, "cluster": 0.5, "outages": 0.5, "stores": 1, "postgres": 1, "scenarios": 1,
+    "server": 1, "meerkat_modules": 1, "meerkat_backends": 1,
+    "interop": 0.5, "kafka": 0.5, "cluster": 0.5, "outages": 0.5, "stores": 1, "postgres": 1, "scenarios": 1,
     "helm": 1, "docker-guides": 1, "guides": 1, "federation": 1.5, "failover": 1, "chaos": 1, **{f"upgrade-{commit}": 1 for commit in RELEASES},
     "meerkatctl": 1, "cold": 1, "count": 1, "redis": 1,
     "docker": 0.5, "uploads": 0.5, "timely": 0.5, "monitoring": 0.5, "links": 0.5, "examined": 0.5,

@@ -2,19 +2,19 @@
 
 use std::path::Path;
 
+use meerkat_backends::maintenance::diagnose;
+use meerkat_base::finding::{Finding, Level};
+use meerkat_config::{Config, Secret, parse};
 use meerkat_tests::kafka::KafkaServer;
 use meerkat_tests::redis::{Kind, RedisServer};
 use meerkat_tests::s3::S3Server;
-use server::config::{Config, Secret, parse};
-use server::plugins::examine;
-use server::storage::finding::{Finding, Level};
 use tempfile::TempDir;
 
 /// The findings about one of the services.
 async fn findings(config: &Config, check: &str) -> Vec<Finding> {
     let folder = TempDir::new().expect("a folder");
     let mut found = Vec::new();
-    for examination in examine::all(config, folder.path()) {
+    for examination in diagnose::all(config, folder.path()) {
         found.extend(examination.await);
     }
     found.retain(|finding| finding.check == check);

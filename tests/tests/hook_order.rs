@@ -3,9 +3,9 @@
 use std::fmt::Write;
 use std::path::Path;
 
+use meerkat_config::Config;
 use meerkat_tests::files::in_checkout;
 use meerkat_tests::test_server::TestServer;
-use server::config::Config;
 
 /// `MEERKAT_WRITE_HOOK_ORDER=1 tests/run --cargo test --workspace --test hook_order` writes the table anew.
 #[tokio::test(start_paused = true)]

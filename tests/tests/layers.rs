@@ -43,131 +43,134 @@ const RULES: &[Rule] = &[
         why: "openraft's API is not settled: one folder follows it",
     },
     Rule {
-        layer: "server/src/modules",
+        layer: "server/modules/src",
         except: &[],
-        never: &["crate::plugins", "crate::c2s", "crate::s2s", "crate::streams", "sqlx", "tokio::net"],
-        why: "a module never sees a plugin or a socket",
+        never: &["meerkat_net::socket", "meerkat_net::xml_stream", "tokio::net"],
+        why: "modules use no sockets",
     },
     Rule {
-        layer: "server/src/plugins",
+        layer: "server/transport/src/http",
         except: &[],
-        never: &["crate::session", "crate::router", "crate::modules", "crate::c2s", "crate::module_registry"],
-        why: "a plugin knows storage.rs alone",
+        never: &["meerkat_router"],
+        why: "the HTTP routes handle no stanzas",
     },
     Rule {
-        layer: "server/src/http",
+        layer: "server/transport/src/s2s",
         except: &[],
-        never: &["crate::router", "crate::session", "crate::modules", "crate::plugins", "crate::node"],
-        why: "HTTP knows uploads, and no stanza",
+        never: &["crate::c2s"],
+        why: "server streams are independent of client streams",
     },
     Rule {
-        layer: "server/src/cold",
+        layer: "server/services/src/acme",
         except: &[],
-        never: &["crate::router", "crate::session", "crate::modules", "crate::plugins", "crate::node"],
-        why: "the cold archive is a store over a store",
-    },
-    Rule {
-        layer: "server/src/router",
-        except: &[],
-        never: &["crate::modules", "crate::plugins", "crate::c2s", "crate::s2s", "crate::streams", "sqlx"],
-        why: "the router calls hooks and knows no module",
-    },
-    Rule {
-        layer: "server/src/s2s",
-        except: &[],
-        never: &["crate::modules", "crate::plugins", "crate::c2s", "crate::node"],
-        why: "a server stream knows the router, and no module",
-    },
-    Rule {
-        layer: "server/src/muc",
-        except: &[],
-        never: &[
-            "crate::modules",
-            "crate::plugins",
-            "crate::c2s",
-            "crate::s2s",
-            "crate::streams",
-            "crate::node",
-        ],
-        why: "rooms know the router and storage, and no socket",
-    },
-    Rule {
-        layer: "server/src/push",
-        except: &[],
-        never: &["crate::modules", "crate::plugins", "crate::c2s", "crate::streams", "crate::node"],
-        why: "push knows the router and storage, and no client's socket",
-    },
-    Rule {
-        layer: "server/src/pubsub",
-        except: &[],
-        never: &[
-            "crate::modules",
-            "crate::plugins",
-            "crate::c2s",
-            "crate::s2s",
-            "crate::streams",
-            "crate::node",
-        ],
-        why: "PubSub knows the router and storage, and no socket",
-    },
-    Rule {
-        layer: "server/src/acme",
-        except: &[],
-        never: &["crate::modules", "crate::plugins", "crate::session", "crate::c2s", "crate::node"],
-        why: "ACME knows the store and TLS, and no session",
+        never: &["meerkat_router::session"],
+        why: "ACME uses no sessions",
     },
     Rule {
         layer: "server/src/setup",
         except: &[],
-        never: &["crate::node", "crate::router", "crate::session", "crate::storage"],
-        why: "setup runs in the tool, beside the server",
+        never: &["crate::node", "meerkat_router", "meerkat_storage"],
+        why: "setup runs in meerkatctl, outside the server",
     },
     Rule {
         layer: "server/src/ctl",
-        except: &[],
-        never: &["crate::node", "crate::router", "crate::session", "crate::storage", "tokio::"],
-        why: "the tool knows the control socket, and nothing of a running server",
+        except: &[
+            "server/src/ctl/db/mod.rs",
+            "server/src/ctl/db/backup.rs",
+            "server/src/ctl/db/force_new_cluster.rs",
+            "server/src/ctl/kubernetes/api.rs",
+        ],
+        never: &["crate::node", "meerkat_router", "meerkat_storage", "tokio::"],
+        why: "meerkatctl reaches a running server only through the control socket",
     },
     Rule {
-        layer: "server/src",
-        except: &["server/src/plugins/sqlite", "server/src/plugins/postgres"],
+        layer: "server/src/daemon",
+        except: &[],
+        never: &["crate::ctl"],
+        why: "the server does not depend on meerkatctl",
+    },
+    Rule {
+        layer: "server/backends/src",
+        except: &["server/backends/src/sqlite", "server/backends/src/postgres"],
         never: &["sqlx::"],
-        why: "only a database's plugin says sqlx",
+        why: "only the two database backends use sqlx",
     },
 ];
 
+/// The crates below `server/`, and those that each may depend on.
+const CRATES: &[(&str, &[&str])] = &[
+    ("base", &[]),
+    ("config", &["base"]),
+    ("storage", &["base"]),
+    ("net", &["base", "config"]),
+    ("telemetry", &["base", "config", "storage", "net"]),
+    ("backends", &["base", "config", "storage", "net"]),
+    ("router", &["base", "config", "storage", "net", "telemetry"]),
+    ("services", &["base", "config", "storage", "net", "telemetry", "router"]),
+    ("transport", &["base", "config", "storage", "net", "telemetry", "router", "services"]),
+    ("modules", &["base", "config", "storage", "net", "telemetry", "router", "services"]),
+];
+
+/// Prefixes of the libraries that only `backends` may depend on.
+const DRIVERS: &[&str] = &["sqlx", "aws-sdk", "aws-config", "rdkafka", "redis", "ldap3"];
+
+/// The parts of `modules` that other modules build on.
+const SHARED_MODULES: &[&str] = &["muc", "pubsub", "push", "caps::cache", "xmpp_uri"];
+
 #[test]
-fn nobody_knows_whom_he_must_not() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the workspace");
+fn crates_depend_only_on_lower_layers() {
+    let manifests = files_below(&root().join("server"), &|directory| directory.ends_with("src"));
+    let count = manifests.iter().filter(|file| file.ends_with("Cargo.toml")).count();
+    assert_eq!(count, CRATES.len() + 1, "add each new crate to CRATES");
+    for (name, lower) in CRATES {
+        let manifest = root().join("server").join(name).join("Cargo.toml");
+        let manifest = fs::read_to_string(manifest).expect("a manifest");
+        for line in manifest.lines().filter(|line| line.contains("workspace = true")) {
+            let dependency = line.split(['.', ' ']).next().unwrap_or_default();
+            let is_allowed = match dependency.strip_prefix("meerkat-") {
+                Some(other) => lower.contains(&other),
+                None if DRIVERS.iter().any(|driver| dependency.starts_with(driver)) => *name == "backends",
+                None => dependency != "server",
+            };
+            assert!(is_allowed, "{name} must not depend on {dependency}");
+        }
+    }
+}
+
+#[test]
+fn directories_use_nothing_that_their_rule_forbids() {
     let mut broken = Vec::new();
     for rule in RULES {
-        let files = rust_files(&root.join(rule.layer));
+        let files = source_files(&root().join(rule.layer));
         assert!(!files.is_empty(), "{} has no files: the rule is out of date", rule.layer);
         for file in files {
-            let name = file.strip_prefix(root).expect("below the workspace").display().to_string();
+            let name = file.strip_prefix(root()).expect("a file of the workspace").display().to_string();
             if rule.except.iter().any(|except| name.starts_with(except)) {
                 continue;
             }
-            broken.extend(
-                offences(&file, rule).into_iter().map(|line| format!("{name}:{line} ({})", rule.why)),
-            );
+            let text = fs::read_to_string(&file).expect("a source file");
+            for (number, line) in code(&text) {
+                if rule.never.iter().any(|word| line.contains(word)) {
+                    broken.push(format!("{name}:{number}: {} ({})", line.trim(), rule.why));
+                }
+            }
         }
     }
     assert!(broken.is_empty(), "{}", broken.join("\n"));
 }
 
-/// A module is an island: what two of them need lies in `router/` or below.
+/// Code that two modules need belongs in `services`, in the router or in [`SHARED_MODULES`].
 #[test]
 fn modules_do_not_use_each_other() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the workspace");
-    let modules = root.join("server/src/modules");
+    let modules = root().join("server/modules/src");
     let mut broken = Vec::new();
-    for file in rust_files(&modules).iter().filter(|f| !f.ends_with("modules/mod.rs")) {
-        let inside = file.strip_prefix(&modules).expect("a module's file");
+    for file in source_files(&modules).iter().filter(|file| !file.ends_with("lib.rs")) {
+        let inside = file.strip_prefix(&modules).expect("a file of the crate");
         let own = inside.iter().next().expect("a name").to_string_lossy().replace(".rs", "");
-        for (number, line) in code(file) {
-            let Some((_, used)) = line.split_once("crate::modules::") else { continue };
-            if !used.starts_with(&own) {
+        let text = fs::read_to_string(file).expect("a source file");
+        for (number, line) in code(&text) {
+            let Some((_, used)) = line.split_once("crate::") else { continue };
+            if !SHARED_MODULES.iter().chain([&own.as_str()]).any(|module| used.starts_with(module)) {
                 broken.push(format!("{}:{number}: {}", inside.display(), line.trim()));
             }
         }
@@ -175,22 +178,50 @@ fn modules_do_not_use_each_other() {
     assert!(broken.is_empty(), "{}", broken.join("\n"));
 }
 
-fn offences(file: &Path, rule: &Rule) -> Vec<String> {
-    let lines = code(file).into_iter();
-    let wrong = lines.filter(|(_, line)| rule.never.iter().any(|word| line.contains(word)));
-    wrong.map(|(number, line)| format!("{number}: {}", line.trim())).collect()
+#[test]
+fn code_after_a_test_item_is_checked() {
+    let text = "\
+#[cfg(test)]
+mod tests;
+use a;
+impl A {
+    #[cfg(test)]
+    #[track_caller]
+    fn helper(
+    ) {
+        if true {
+        }
+    }
+    fn b() {}
+}";
+    let lines: Vec<&str> = code(text).into_iter().map(|(_, line)| line.trim()).collect();
+    assert_eq!(lines, ["use a;", "impl A {", "fn b() {}", "}"]);
 }
 
-/// Numbered lines that are neither comments nor tests.
-fn code(file: &Path) -> Vec<(usize, String)> {
-    let text = fs::read_to_string(file).expect("a source file");
-    let lines = text.lines().enumerate().take_while(|(_, line)| line.trim() != "#[cfg(test)]");
-    let code = lines.filter(|(_, line)| !line.trim_start().starts_with("//"));
-    code.map(|(number, line)| (number + 1, line.to_owned())).collect()
+/// Returns the numbered lines that are neither comments nor part of a `#[cfg(test)]` item.
+fn code(text: &str) -> Vec<(usize, &str)> {
+    let indent = |line: &str| line.len() - line.trim_start().len();
+    let mut lines = text.lines().zip(1..).filter(|(line, _)| !line.trim_start().starts_with("//"));
+    let mut code = Vec::new();
+    while let Some((line, number)) = lines.next() {
+        if line.trim() == "#[cfg(test)]" {
+            // rustfmt ends an item at the indentation of its attribute.
+            lines.find(|(last, _)| indent(last) == indent(line) && last.ends_with([';', '}', ',']));
+        } else {
+            code.push((number, line));
+        }
+    }
+    code
 }
 
-fn rust_files(folder: &Path) -> Vec<PathBuf> {
-    let mut files = files_below(folder, &|_| false);
-    files.retain(|file| file.extension().is_some_and(|ending| ending == "rs"));
+/// Returns the Rust files below a directory, without tests and their helpers.
+fn source_files(directory: &Path) -> Vec<PathBuf> {
+    let is_test = |path: &Path| path.file_stem().is_some_and(|name| name == "tests" || name == "testing");
+    let mut files = files_below(directory, &is_test);
+    files.retain(|file| file.extension().is_some_and(|ending| ending == "rs") && !is_test(file));
     files
+}
+
+fn root() -> &'static Path {
+    Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the workspace")
 }

@@ -17,7 +17,7 @@ use meerkat_tests::scenario::{notice_panics, run_file};
 /// together only where there is a shared cache; an `h` that is too high fails the resumption on another node, without
 /// the stream error; what the client asked for behind its presence may be answered before that has passed through
 /// agreement; of three who resume at once on two nodes, two may be told that there is nothing to resume
-/// (`server/src/node/transfer_tests/mod.rs`).
+/// (`server/src/node/tests/mod.rs`).
 const ALONE: [&str; 4] = [
     "sasl/failed_logins_of_an_address",
     "sm/resume_count_too_high",

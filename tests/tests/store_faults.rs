@@ -5,9 +5,9 @@ use std::io::{BufRead, BufReader, Lines, Write};
 use std::path::Path;
 use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
 
+use meerkat_backends::sqlite::{Options, Sqlite};
+use meerkat_storage::{AccountNumber, MessageId, OfflineQueue, Rosters, Store, Users};
 use meerkat_tests::failing_sync::FailingSync;
-use server::plugins::sqlite::{Options, Sqlite};
-use server::storage::{AccountNumber, MessageId, OfflineQueue, Rosters, Store, Users};
 use sqlx::ConnectOptions;
 use sqlx::sqlite::SqliteConnectOptions;
 use tempfile::TempDir;

@@ -1,4 +1,4 @@
-{{/* The server refuses these (server/src/config/credentials.rs). */}}
+{{/* The server refuses these (server/config/src/credentials.rs). */}}
 {{- define "meerkat.wellKnownPasswords" -}}
 meerkat postgres password passwd secret changeme change-me admin root test minioadmin minio redis openim123 123456
 {{- end }}

@@ -5,48 +5,26 @@
 //! `protocol.rs` is what passes through the socket, `socket.rs` and `connection.rs` are the socket itself.
 //! The other side is `ctl`.
 
-pub mod account;
 mod ad_hoc;
-pub mod certificate;
-pub mod cluster;
-pub mod cold;
-mod connection;
-pub mod device;
-pub mod domain;
-pub mod events;
-pub mod export;
-pub mod invite;
-pub mod mam;
-pub mod muc;
+pub mod commands;
 pub mod password;
-pub mod protocol;
-pub mod pubsub;
 mod refusals;
 mod reload;
-pub mod report;
-pub mod roster;
-pub mod s2s;
-pub mod server;
-mod service_administration;
-pub mod session;
 pub mod socket;
-pub mod stanza;
-pub mod upload;
-pub mod welcome;
 
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
+use meerkat_telemetry::logging::Logging;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use tokio::sync::Semaphore;
 
 use crate::node::{Listening, Node};
-use crate::telemetry::logging::Logging;
-use connection::Output;
-use protocol::Refusal;
 use socket::ControlSocket;
+use socket::connection::Output;
+use socket::protocol::Refusal;
 
 /// The control socket's name in the data folder.
 pub const SOCKET_NAME: &str = "ctl.sock";
@@ -60,58 +38,58 @@ const CONNECTIONS: usize = 32;
 pub enum Command {
     /// Accounts: make, change, check, list, ban, remove, import, export
     #[command(subcommand)]
-    Account(account::AccountCommand),
+    Account(commands::account::AccountCommand),
     /// Sessions: list, count, end
     #[command(subcommand)]
-    Session(session::SessionCommand),
+    Session(commands::session::SessionCommand),
     /// Devices of an account: list, revoke
     #[command(subcommand)]
-    Device(device::DeviceCommand),
+    Device(commands::device::DeviceCommand),
     /// Invitations to make an account: create, list, revoke
     #[command(subcommand)]
-    Invite(invite::InviteCommand),
+    Invite(commands::invite::InviteCommand),
     /// Spam and abuse reports from users: list, delete
     #[command(subcommand)]
-    Report(report::ReportCommand),
+    Report(commands::report::ReportCommand),
     /// Contacts of an account: list, add, delete
     #[command(subcommand)]
-    Roster(roster::RosterCommand),
+    Roster(commands::roster::RosterCommand),
     /// Archives of messages: look over, count, purge
     #[command(subcommand)]
-    Mam(mam::MamCommand),
+    Mam(commands::mam::MamCommand),
     /// Rooms: make, configure, list, invite, kick, destroy
     #[command(subcommand)]
-    Muc(muc::MucCommand),
+    Muc(commands::muc::MucCommand),
     /// PubSub nodes of accounts and of the service: list, purge, delete
     #[command(subcommand)]
-    Pubsub(pubsub::PubsubCommand),
+    Pubsub(commands::pubsub::PubsubCommand),
     /// The server: status, log level, configuration
     #[command(subcommand)]
-    Server(server::ServerCommand),
+    Server(commands::server::ServerCommand),
     /// Stanzas in the name of an account or of the server
     #[command(subcommand)]
-    Stanza(stanza::StanzaCommand),
+    Stanza(commands::stanza::StanzaCommand),
     /// Uploaded files: test, list, remove, usage
     #[command(subcommand)]
-    Upload(upload::UploadCommand),
+    Upload(commands::upload::UploadCommand),
     /// Other servers and components: list, status, close
     #[command(subcommand, name = "s2s")]
-    S2s(s2s::S2sCommand),
+    S2s(commands::s2s::S2sCommand),
     /// Served domains: add, remove, enable, disable, details, list
     #[command(subcommand)]
-    Domain(domain::DomainCommand),
+    Domain(commands::domain::DomainCommand),
     /// TLS certificates: list, renew
     #[command(subcommand)]
-    Certificate(certificate::CertificateCommand),
+    Certificate(commands::certificate::CertificateCommand),
     /// The event stream: status
     #[command(subcommand)]
-    Events(events::EventsCommand),
+    Events(commands::events::EventsCommand),
     /// Several nodes that are one server: list, join, leave, remove
     #[command(subcommand)]
-    Cluster(cluster::ClusterCommand),
+    Cluster(commands::cluster::ClusterCommand),
     /// The list of nodes, for scripts
     #[command(subcommand)]
-    Mnesia(cluster::MnesiaCommand),
+    Mnesia(commands::cluster::MnesiaCommand),
 }
 
 /// What a command comes to: its result; or nothing, when its result was a list that has been given already.
@@ -161,8 +139,8 @@ impl Admin {
             let (admin, place) = (self.clone(), places.clone().try_acquire_owned());
             tokio::spawn(async move {
                 let served = match place {
-                    Ok(_place) => connection::serve(admin, stream).await,
-                    Err(_) => connection::refuse(stream).await,
+                    Ok(_place) => socket::connection::serve(admin, stream).await,
+                    Err(_) => socket::connection::refuse(stream).await,
                 };
                 if let Err(error) = served {
                     tracing::debug!(%error, "a connection to the control socket broke");
@@ -200,15 +178,19 @@ impl Command {
     fn stops_server(&self) -> bool {
         matches!(
             self,
-            Command::Server(server::ServerCommand::Stop {})
-                | Command::Cluster(cluster::ClusterCommand::Drain(cluster::DrainNode { stop: true, .. }))
+            Command::Server(commands::server::ServerCommand::Stop {})
+                | Command::Cluster(commands::cluster::ClusterCommand::Drain(commands::cluster::DrainNode {
+                    stop: true,
+                    ..
+                }))
         )
     }
 }
 
 /// A result that is there.
 fn done(result: impl Serialize) -> Answer {
-    let no_json = |error: serde_json::Error| Refusal::new(protocol::Code::Unavailable, error.to_string());
+    let no_json =
+        |error: serde_json::Error| Refusal::new(socket::protocol::Code::Unavailable, error.to_string());
     serde_json::to_value(result).map(Some).map_err(no_json)
 }
 

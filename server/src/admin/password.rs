@@ -6,7 +6,7 @@ use std::str::FromStr;
 
 use serde::{Deserialize, Serialize};
 
-use super::protocol::{Code, Refusal};
+use super::socket::protocol::{Code, Refusal};
 
 #[derive(Clone, Serialize, Deserialize)]
 #[serde(transparent)]

@@ -1,12 +1,12 @@
 //! What the rest of the server refuses, in the operator's words; and addresses that are not what they
 //! should be.
 
+use meerkat_router::is_in_doubt;
+use meerkat_services::accounts::DirectoryError;
+use meerkat_storage::StoreError;
 use xmpp_core::{BareJid, Condition, ErrorType, Jid, StanzaError};
 
-use super::protocol::{Code, Refusal};
-use crate::directory::DirectoryError;
-use crate::router::is_in_doubt;
-use crate::storage::StoreError;
+use super::socket::protocol::{Code, Refusal};
 
 /// The answer of a room or a node to a command.
 pub fn of_stanza_error(error: StanzaError) -> Refusal {

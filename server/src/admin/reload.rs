@@ -2,9 +2,10 @@
 
 use std::sync::Arc;
 
+use meerkat_config::{Applies, Change, Problems};
+
 use super::Admin;
-use super::server::{Changed, Reloaded};
-use crate::config::{self, Applies, Change, Problems};
+use super::commands::server::{Changed, Reloaded};
 
 impl Admin {
     /// Reads the configuration again and takes up what can be, each change with a line in the log. With
@@ -18,15 +19,18 @@ impl Admin {
     }
 
     fn reload_now(&self) -> Result<Reloaded, Problems> {
-        let environment = config::environment();
-        let file =
-            config::config_file(self.config_option.as_deref(), self.data_option.as_deref(), &environment);
-        let mut new = config::load(file.as_deref(), &environment).inspect_err(|problems| {
+        let environment = meerkat_config::environment();
+        let file = meerkat_config::config_file(
+            self.config_option.as_deref(),
+            self.data_option.as_deref(),
+            &environment,
+        );
+        let mut new = meerkat_config::load(file.as_deref(), &environment).inspect_err(|problems| {
             for problem in &problems.0 {
                 tracing::error!("the configuration is not reloaded: {problem}");
             }
         })?;
-        new.settle(config::data_dir(self.data_option.as_deref(), &environment, &new));
+        new.settle(meerkat_config::data_dir(self.data_option.as_deref(), &environment, &new));
         let level = self.logging.level();
         self.logging.apply(&new.general);
         let set_back = Change {

@@ -7,14 +7,14 @@ use std::process::ExitCode;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use cluster::links::certificate::{Pair, make_authority, make_certificate};
+use meerkat_config::NodeName;
+use meerkat_net::tls::pem::{self, PemContent};
 use serde_json::json;
 
 use super::failure::Failure;
 use super::json::{self, Path};
-use crate::admin::cluster::Certificate;
-use crate::admin::protocol::{Code, Refusal};
-use crate::config::NodeName;
-use crate::tls::pem::{self, PemContent};
+use crate::admin::commands::cluster::Certificate;
+use crate::admin::socket::protocol::{Code, Refusal};
 
 /// Makes NODE's certificate, and the authority before it where the folder has none.
 pub fn certificate(

@@ -9,7 +9,7 @@ use serde::Serialize;
 
 use super::failure::Failure;
 use crate::admin::Command;
-use crate::admin::protocol::{Line, MAX_LINE_BYTES, VERSION};
+use crate::admin::socket::protocol::{Line, MAX_LINE_BYTES, VERSION};
 
 /// The longest line of an answer.
 const MAX_ANSWER_BYTES: u64 = 64 << 20;

@@ -11,9 +11,9 @@ use super::connection::Connection;
 use super::failure::{self, Failure};
 use super::json::{self, Path};
 use crate::admin::Command;
-use crate::admin::protocol::{Code, Line, Refusal};
-use crate::admin::server::ServerCommand;
-use crate::database::Place;
+use crate::admin::commands::server::ServerCommand;
+use crate::admin::socket::protocol::{Code, Line, Refusal};
+use crate::ctl::db::Place;
 use crate::doctor::{self, Report};
 
 /// A database, a name server and a port that all hang.

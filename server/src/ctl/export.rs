@@ -14,9 +14,9 @@ use super::connection::Connection;
 use super::failure::Failure;
 use super::json::{self, Path};
 use crate::admin::Command;
-use crate::admin::account::{AccountCommand, ExportData};
-use crate::admin::export::Exported;
-use crate::admin::protocol::Line;
+use crate::admin::commands::account::{AccountCommand, ExportData};
+use crate::admin::commands::export::Exported;
+use crate::admin::socket::protocol::Line;
 
 pub fn export(
     arguments: ExportData,

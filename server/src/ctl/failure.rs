@@ -4,7 +4,7 @@ use std::io;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-use crate::admin::protocol::Refusal;
+use crate::admin::socket::protocol::Refusal;
 
 pub const REFUSED: u8 = 1;
 const WRONG_USAGE: u8 = 2;

@@ -6,17 +6,17 @@ use std::path::Path as FilePath;
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
+use meerkat_services::accounts::{self, AccountList, ListParts};
 use serde::Deserialize;
 use serde_json::json;
 
-use super::bar::Bar;
 use super::connection::{Connection, encode};
 use super::failure::{Failure, REFUSED};
 use super::json::{self, Path};
+use super::progress_bar::Bar;
 use crate::admin::Command;
-use crate::admin::account::{AccountCommand, ImportUsers, Imported, RefusedRow};
-use crate::admin::protocol::Line;
-use crate::directory::{self, AccountList, ListParts};
+use crate::admin::commands::account::{AccountCommand, ImportUsers, Imported, RefusedRow};
+use crate::admin::socket::protocol::Line;
 
 /// Text that is sent at one time: what takes about a second, so that the bar moves, and so that each of the server's
 /// processors has something to do for most of it.
@@ -133,7 +133,7 @@ fn read(file: &FilePath) -> Result<AccountList, Failure> {
         false => std::fs::read(file).map(|text| bytes = text),
     };
     read.map_err(|error| Failure::Usage(format!("{} cannot be read: {error}", file.display())))?;
-    directory::cleaned(&bytes).map_err(|error| Failure::Usage(error.to_string()))
+    accounts::cleaned(&bytes).map_err(|error| Failure::Usage(error.to_string()))
 }
 
 fn counted(count: usize, one: &str, many: &str) -> String {

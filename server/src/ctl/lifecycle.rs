@@ -13,8 +13,8 @@ use super::connection::Connection;
 use super::failure::Failure;
 use super::json::{self, Path};
 use crate::admin::Command;
-use crate::admin::protocol::{Code, Line, Refusal};
-use crate::admin::server::{ServerCommand, Status};
+use crate::admin::commands::server::{ServerCommand, Status};
+use crate::admin::socket::protocol::{Code, Line, Refusal};
 
 /// How often a server that starts or stops is looked at.
 const LOOK_EVERY: Duration = Duration::from_millis(100);

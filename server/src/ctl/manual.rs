@@ -5,9 +5,8 @@ use std::io::{self, Write};
 
 use clap::{CommandFactory, ValueEnum};
 use clap_mangen::Man;
+use meerkat_config::reference_toml;
 use roff::{Roff, bold, roman};
-
-use crate::config::reference_toml;
 
 #[derive(Debug, Clone, Copy, ValueEnum)]
 pub enum ManualPage {
@@ -81,7 +80,7 @@ pub fn page(page: ManualPage) -> io::Result<String> {
 fn write(page: ManualPage, out: &mut dyn Write) -> io::Result<()> {
     match page {
         ManualPage::Meerkat => {
-            program(crate::process::command(), out)?;
+            program(crate::daemon::command(), out)?;
             sections(SERVER).to_writer(out)
         }
         ManualPage::Meerkatctl => {
@@ -209,7 +208,7 @@ mod tests {
                 check(below, below.get_name(), page);
             }
         }
-        check(&crate::process::command(), "meerkat", &text(ManualPage::Meerkat));
+        check(&crate::daemon::command(), "meerkat", &text(ManualPage::Meerkat));
         check(&crate::ctl::Arguments::command(), "meerkatctl", &text(ManualPage::Meerkatctl));
     }
 

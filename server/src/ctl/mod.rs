@@ -1,10 +1,9 @@
 //! `meerkatctl`: the operator's tool. It turns a command line into a command of `admin`, asks the server of
 //! this machine through its control socket, and prints the answer for a person or as JSON.
 
-mod bar;
 mod cluster;
 mod connection;
-mod database;
+pub(crate) mod db;
 mod doctor;
 mod export;
 mod failure;
@@ -16,6 +15,7 @@ mod locate;
 mod manual;
 mod password;
 mod print;
+mod progress_bar;
 mod setup;
 mod terminal;
 
@@ -28,12 +28,12 @@ use clap_complete::Shell;
 use serde_json::Value;
 
 use crate::admin::Command;
-use crate::admin::account::AccountCommand;
-use crate::admin::cluster::{ClusterCommand, Join, Leave, Remove};
-use crate::admin::protocol::{Line, Refusal};
-use crate::admin::server::ServerCommand;
-use crate::database::{DatabaseCommand, Place};
+use crate::admin::commands::account::AccountCommand;
+use crate::admin::commands::cluster::{ClusterCommand, Join, Leave, Remove};
+use crate::admin::commands::server::ServerCommand;
+use crate::admin::socket::protocol::{Line, Refusal};
 use connection::Connection;
+use db::{DatabaseCommand, Place};
 use failure::Failure;
 use json::Path;
 use manual::ManualPage;
@@ -195,7 +195,7 @@ fn perform(
         Task::Ask(Command::Cluster(ClusterCommand::Bootstrap(arguments)))
             if Connection::open(socket).is_err() =>
         {
-            database::begin_anew(&arguments, json, &path, out)
+            db::output::begin_anew(&arguments, json, &path, out)
         }
         Task::Ask(Command::Cluster(ClusterCommand::Certificate(arguments))) => {
             cluster::certificate(&arguments, json, &path, out)
@@ -212,11 +212,11 @@ fn perform(
             ask(Command::Cluster(ClusterCommand::Remove(remove)), socket, json, out)
         }
         Task::Setup(options) => setup::run(&options, socket, json, &path, out),
-        Task::Db(command) => database::run(command, socket, json, &path, out),
+        Task::Db(command) => db::output::run(command, socket, json, &path, out),
         Task::Doctor(place) => doctor::run(&place, socket, json, &path, out),
         Task::Completions { shell, program } => {
             let mut command = match program {
-                Program::Meerkat => crate::process::command(),
+                Program::Meerkat => crate::daemon::command(),
                 Program::Meerkatctl => Arguments::command(),
             };
             let name = command.get_name().to_owned();

@@ -2,11 +2,12 @@
 
 use std::io::{self, BufRead, IsTerminal};
 
+use meerkat_base::text_encoding::decoded;
+
 use super::failure::Failure;
 use crate::admin::Command;
-use crate::admin::account::AccountCommand;
+use crate::admin::commands::account::AccountCommand;
 use crate::admin::password::Password;
-use crate::saved_text::decoded;
 
 /// More than any password has.
 const MAX_LINE_BYTES: u64 = 64 * 1024;

@@ -93,7 +93,7 @@ fn what_is_sent_is_understood() {
         r#"{"version":1,"command":{"session":{"listSessions":{"domain":null}}}}"#,
     ];
     for line in lines {
-        let request: crate::admin::protocol::Request = serde_json::from_str(line).expect(line);
+        let request: crate::admin::socket::protocol::Request = serde_json::from_str(line).expect(line);
         let again = serde_json::to_string(&request).expect("JSON");
         assert_eq!(again, line);
     }

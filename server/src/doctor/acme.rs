@@ -1,9 +1,10 @@
 //! The certificates that the server orders by ACME.
 
-use crate::acme::{OrderStatus, Phase};
-use crate::config::Config;
+use meerkat_base::finding::Finding;
+use meerkat_config::Config;
+use meerkat_services::acme::{OrderStatus, Phase};
+
 use crate::node::Node;
-use crate::storage::finding::Finding;
 
 const CHECK: &str = "acme";
 

@@ -1,9 +1,10 @@
 //! Checks `general.admins`.
 
+use meerkat_base::finding::Finding;
+use meerkat_config::{Config, Environment};
+
 use super::dns::is_local_name;
-use crate::config::{Config, Environment};
 use crate::node::Node;
-use crate::storage::finding::Finding;
 
 const CHECK: &str = "administrator";
 const MAX_ADMINS: usize = 32;

@@ -1,18 +1,17 @@
 //! Queries the LDAP and HTTP authentication backends for a user. A login cannot show that a backend rejects this server's
 //! own credentials, because that looks like a wrong password.
 
-use crate::config::{Config, DirectoryKind};
-use crate::directory::external::PATIENCE;
-use crate::plugins;
-use crate::storage::authenticator::Authenticator;
-use crate::storage::finding::Finding;
+use meerkat_base::finding::Finding;
+use meerkat_config::{Config, DirectoryKind};
+use meerkat_services::accounts::external::PATIENCE;
+use meerkat_storage::authenticator::Authenticator;
 
 const CHECK: &str = "authentication";
 /// Either answer is fine, so the user need not exist.
 const USER: &str = "meerkat-doctor";
 
 pub(super) async fn examine(config: &Config) -> Vec<Finding> {
-    let backends = match plugins::open_authenticators(config, PATIENCE) {
+    let backends = match meerkat_backends::open_authenticators(config, PATIENCE) {
         Ok(backends) => backends,
         Err(error) => return vec![Finding::failed(CHECK, error, "correct that key")],
     };

@@ -4,17 +4,17 @@ use std::net::{IpAddr, SocketAddr};
 use std::path::Path;
 use std::time::Duration;
 
+use meerkat_base::finding::Finding;
+use meerkat_config::{Config, MainStore};
 use tokio::net::TcpStream;
 
-use crate::config::{self, Config, MainStore};
 use crate::membership::{self, Other, Part, Plan, Role};
-use crate::storage::finding::Finding;
 
 const CHECK: &str = "cluster";
 const REACHED: Duration = Duration::from_secs(2);
 
 pub async fn examine(config: &Config, data_dir: &Path) -> Vec<Finding> {
-    let plan = membership::read_environment(&config::environment(), data_dir)
+    let plan = membership::read_environment(&meerkat_config::environment(), data_dir)
         .and_then(|around| membership::plan(&around, &config.cluster).map_err(|error| error.to_string()));
     let Plan { name, part, .. } = match plan {
         Ok(plan) => plan,

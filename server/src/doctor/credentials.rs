@@ -1,10 +1,10 @@
 //! Passwords that stand in every documentation.
 
-use crate::config::{self, Config, Environment};
-use crate::storage::finding::Finding;
+use meerkat_base::finding::Finding;
+use meerkat_config::{Config, Environment};
 
 pub fn examine(config: &Config) -> Vec<Finding> {
-    let keys = config::well_known_credentials(config);
+    let keys = meerkat_config::well_known_credentials(config);
     if keys.is_empty() {
         return vec![Finding::ok(
             "credentials",

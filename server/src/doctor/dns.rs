@@ -2,9 +2,9 @@
 
 use std::net::IpAddr;
 
-use crate::config::{Config, Environment, S2sTls, TlsMode};
-use crate::dns::{Dns, DnsError};
-use crate::storage::finding::{Finding, Level};
+use meerkat_base::finding::{Finding, Level};
+use meerkat_config::{Config, Environment, S2sTls, TlsMode};
+use meerkat_net::dns::{Dns, DnsError};
 
 /// RFC 6120 section 3.2.2: where there is no SRV record.
 const USUAL_PORT: u16 = 5222;

@@ -3,12 +3,12 @@
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, TcpListener};
 
+use meerkat_base::finding::{Finding, Level};
+use meerkat_config::{Config, HttpTls, Listen, TlsMode};
 use tokio::time::Instant;
 
-use super::talk;
-use crate::config::{Config, HttpTls, Listen, TlsMode};
+use super::probe_client;
 use crate::node::Listening;
-use crate::storage::finding::{Finding, Level};
 
 pub async fn examine(config: &Config, listening: Option<&Listening>) -> Vec<Finding> {
     match listening {
@@ -68,29 +68,30 @@ async fn found(check: String, key: &str, talking: impl Future<Output = io::Resul
 
 /// A stream's header and features, under TLS where the port has it (RFC 6120 sections 4 and 5).
 async fn clients(address: SocketAddr, mode: TlsMode, host: &str) -> io::Result<String> {
-    let mut stream = talk::connect(address).await?;
+    let mut stream = probe_client::connect(address).await?;
     let header = format!(
         "<?xml version='1.0'?><stream:stream xmlns='jabber:client' xmlns:stream='http://etherx.jabber.org/streams' to='{host}' version='1.0'>"
     );
     const FEATURES: &str = "</stream:features>";
     match mode {
         TlsMode::None => {
-            talk::ask(&mut stream, &header, FEATURES).await?;
+            probe_client::ask(&mut stream, &header, FEATURES).await?;
             Ok("stream without TLS".to_owned())
         }
         TlsMode::Direct => {
-            let mut stream = talk::tls(stream, host).await?;
-            talk::ask(&mut stream, &header, FEATURES).await?;
+            let mut stream = probe_client::tls(stream, host).await?;
+            probe_client::ask(&mut stream, &header, FEATURES).await?;
             Ok(format!("{}, stream", version(&stream)))
         }
         TlsMode::Starttls | TlsMode::StarttlsOptional => {
-            let offered = talk::ask(&mut stream, &header, FEATURES).await?;
+            let offered = probe_client::ask(&mut stream, &header, FEATURES).await?;
             if !offered.contains("<starttls") {
                 return Err(io::Error::other("it offers no STARTTLS"));
             }
-            talk::ask(&mut stream, "<starttls xmlns='urn:ietf:params:xml:ns:xmpp-tls'/>", "<proceed").await?;
-            let mut stream = talk::tls(stream, host).await?;
-            talk::ask(&mut stream, &header, FEATURES).await?;
+            probe_client::ask(&mut stream, "<starttls xmlns='urn:ietf:params:xml:ns:xmpp-tls'/>", "<proceed")
+                .await?;
+            let mut stream = probe_client::tls(stream, host).await?;
+            probe_client::ask(&mut stream, &header, FEATURES).await?;
             Ok(format!("stream, STARTTLS, {}, stream", version(&stream)))
         }
     }
@@ -108,26 +109,27 @@ fn version(stream: &tokio_rustls::client::TlsStream<tokio::net::TcpStream>) -> S
 }
 
 async fn redirect(address: SocketAddr, host: &str) -> io::Result<String> {
-    let request = format!("GET / HTTP/1.1\r\nHost: {}\r\nConnection: close\r\n\r\n", crate::tls::ascii(host));
-    talk::ask(&mut talk::connect(address).await?, &request, "HTTP/1.1 307").await?;
+    let request =
+        format!("GET / HTTP/1.1\r\nHost: {}\r\nConnection: close\r\n\r\n", meerkat_net::tls::ascii(host));
+    probe_client::ask(&mut probe_client::connect(address).await?, &request, "HTTP/1.1 307").await?;
     Ok("HTTP, redirects to HTTPS".to_owned())
 }
 
 /// Host-meta (XEP-0156).
 async fn http(address: SocketAddr, tls: HttpTls, host: &str) -> io::Result<String> {
     const META: &str = "http://docs.oasis-open.org/ns/xri/xrd-1.0";
-    let stream = talk::connect(address).await?;
+    let stream = probe_client::connect(address).await?;
     let request = format!("GET /.well-known/host-meta HTTP/1.1\r\nHost: {host}\r\nConnection: close\r\n\r\n");
     match tls {
         HttpTls::None => {
             let mut stream = stream;
-            talk::ask(&mut stream, &request, META).await?;
+            probe_client::ask(&mut stream, &request, META).await?;
             Ok("HTTP, host-meta".to_owned())
         }
         HttpTls::Direct => {
-            let mut stream = talk::tls(stream, host).await?;
+            let mut stream = probe_client::tls(stream, host).await?;
             let version = version(&stream);
-            talk::ask(&mut stream, &request, META).await?;
+            probe_client::ask(&mut stream, &request, META).await?;
             Ok(format!("{version}, HTTP, host-meta"))
         }
     }
@@ -135,8 +137,15 @@ async fn http(address: SocketAddr, tls: HttpTls, host: &str) -> io::Result<Strin
 
 async fn metrics(address: SocketAddr) -> io::Result<String> {
     let request = |path: &str| format!("GET {path} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n");
-    talk::ask(&mut talk::connect(address).await?, &request("/metrics"), "meerkat_connections").await?;
-    let ready = talk::ask(&mut talk::connect(address).await?, &request("/readyz"), "\r\n\r\n").await?;
+    probe_client::ask(
+        &mut probe_client::connect(address).await?,
+        &request("/metrics"),
+        "meerkat_connections",
+    )
+    .await?;
+    let ready =
+        probe_client::ask(&mut probe_client::connect(address).await?, &request("/readyz"), "\r\n\r\n")
+            .await?;
     match ready.starts_with("HTTP/1.1 200") {
         true => Ok("metrics, ready".to_owned()),
         false => Err(io::Error::other("the server is not ready: `meerkatctl status` says why")),

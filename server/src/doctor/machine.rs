@@ -3,10 +3,10 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use crate::config::{Config, IgnoredPostgresUrl};
-use crate::open_files::{Budget, Limits};
-use crate::permissions::{self, Denied};
-use crate::storage::finding::Finding;
+use meerkat_base::finding::Finding;
+use meerkat_config::permissions::{self, Denied};
+use meerkat_config::{Config, IgnoredPostgresUrl};
+use meerkat_net::open_files::{Budget, Limits};
 
 const MEGABYTE: u64 = 1 << 20;
 /// From here on there is little room, and none.

@@ -13,22 +13,23 @@ mod dns;
 mod features;
 mod listeners;
 mod machine;
+mod probe_client;
 mod s2s;
 mod settings;
-mod talk;
 mod tracing;
 
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use futures_util::future::join_all;
+use meerkat_backends::maintenance::diagnose;
+use meerkat_base::finding::{Finding, Level};
+use meerkat_config::Config;
+use meerkat_net::tls;
 use serde::{Deserialize, Serialize};
 
-use crate::config::{self, Config};
-use crate::database::Place;
+use crate::ctl::db::Place;
 use crate::node::{Listening, Node};
-use crate::storage::finding::{Finding, Level};
-use crate::{plugins, tls};
 
 /// What one examination of a service may take, whatever bounds it has itself.
 const SERVICE_LIMIT: Duration = Duration::from_secs(30);
@@ -93,7 +94,7 @@ pub fn of_configuration(place: &Place) -> Result<Report, String> {
 
 async fn examine(subject: &Subject<'_>) -> Vec<Finding> {
     let Subject { config, configured, data_dir, listening, node } = subject;
-    let services = plugins::examine::all(config, data_dir).into_iter().map(|service| async {
+    let services = diagnose::all(config, data_dir).into_iter().map(|service| async {
         let limited = tokio::time::timeout(SERVICE_LIMIT, service).await;
         limited.unwrap_or_else(|_| {
             let seen =
@@ -160,9 +161,9 @@ impl Report {
 fn read(
     option: Option<&Path>,
     data_option: Option<&Path>,
-) -> (Option<PathBuf>, Result<Config, config::Problems>) {
-    let environment = config::environment();
-    let file = config::config_file(option, data_option, &environment);
-    let config = config::load(file.as_deref(), &environment);
+) -> (Option<PathBuf>, Result<Config, meerkat_config::Problems>) {
+    let environment = meerkat_config::environment();
+    let file = meerkat_config::config_file(option, data_option, &environment);
+    let config = meerkat_config::load(file.as_deref(), &environment);
     (file, config)
 }

@@ -3,13 +3,14 @@
 use std::io;
 use std::net::SocketAddr;
 
+use meerkat_base::finding::Finding;
+use meerkat_config::{Config, S2sTls};
+use meerkat_net::dns::dane_resolver;
+use meerkat_net::tls::{Distrust, Trust};
+
 use super::listeners;
-use super::talk::{self, Peer};
-use crate::config::{Config, S2sTls};
-use crate::dns::dane_resolver;
+use super::probe_client::{self, Peer};
 use crate::node::Listening;
-use crate::storage::finding::Finding;
-use crate::tls::{Distrust, Trust};
 
 pub async fn examine(config: &Config, listening: &Listening) -> Vec<Finding> {
     let mut findings = Vec::new();
@@ -68,7 +69,7 @@ async fn certificate(
     host: &str,
     trust: &Trust,
 ) -> io::Result<Result<String, Distrust>> {
-    let chain = talk::xmpp_chain(address, Peer::Server, tls == S2sTls::Direct, host).await?;
+    let chain = probe_client::xmpp_chain(address, Peer::Server, tls == S2sTls::Direct, host).await?;
     let shown = trust.examine(Some(&chain));
     Ok(shown.and_then(|shown| shown.check(host).map(|()| shown.description)))
 }

@@ -2,10 +2,11 @@
 
 use std::path::Path;
 
+use meerkat_base::finding::Finding;
+use meerkat_config::Config;
+
 use super::read;
-use crate::config::{self, Config};
-use crate::database::Place;
-use crate::storage::finding::Finding;
+use crate::ctl::db::Place;
 
 const CHECK: &str = "configuration";
 
@@ -19,8 +20,8 @@ pub fn of_server(running: &Config, option: Option<&Path>, data_option: Option<&P
             return faults(&problems, "the server goes on as it is: correct this before it is started again");
         }
     };
-    now.settle(config::data_dir(data_option, &config::environment(), &now));
-    let changes = config::diff(running, &now);
+    now.settle(meerkat_config::data_dir(data_option, &meerkat_config::environment(), &now));
+    let changes = meerkat_config::diff(running, &now);
     if changes.is_empty() {
         return vec![Finding::ok(CHECK, format!("{name}: no fault, and the server runs with it"))];
     }
@@ -47,7 +48,7 @@ pub fn of_file(place: &Place) -> (Option<Config>, Vec<Finding>) {
     }
 }
 
-fn faults(problems: &config::Problems, advice: &str) -> Vec<Finding> {
+fn faults(problems: &meerkat_config::Problems, advice: &str) -> Vec<Finding> {
     problems.0.iter().map(|problem| Finding::failed(CHECK, problem.to_string(), advice)).collect()
 }
 

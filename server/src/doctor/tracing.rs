@@ -1,8 +1,8 @@
 //! Whether the collector of traces takes a request, which holds no span.
 
-use crate::config::Tracing;
-use crate::storage::finding::Finding;
-use crate::telemetry::otlp::Collector;
+use meerkat_base::finding::Finding;
+use meerkat_config::Tracing;
+use meerkat_telemetry::otlp::Collector;
 
 pub(super) async fn examine(settings: &Tracing) -> Option<Finding> {
     let collector = match Collector::of(settings) {

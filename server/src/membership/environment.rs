@@ -3,11 +3,12 @@
 use std::ffi::OsString;
 use std::path::Path;
 
-use super::cluster_folder::ClusterFolder;
+use meerkat_base::text_encoding;
+use meerkat_config::NodeName;
+
+use super::cluster_directory::ClusterFolder;
 use super::hosts_file;
 use super::plan::{HostEnvironment, VARIABLES};
-use crate::config::NodeName;
-use crate::saved_text;
 
 /// As the variables and files of this machine say. `CLUSTER_COOKIE_FILE` names a file with the cookie.
 pub fn read_environment(
@@ -29,7 +30,7 @@ pub(super) fn read_environment_with(
     let mut variables: Vec<(String, String)> =
         VARIABLES.iter().filter_map(|name| Some(((*name).to_owned(), text(name)?))).collect();
     if let Some(file) = text("CLUSTER_COOKIE_FILE") {
-        let cookie = saved_text::one_value(Path::new(&file))
+        let cookie = text_encoding::one_value(Path::new(&file))
             .map_err(|error| format!("CLUSTER_COOKIE_FILE: {file} cannot be read: {error}"))?;
         variables.push(("CLUSTER_COOKIE".to_owned(), cookie));
     }

@@ -12,12 +12,12 @@ use std::time::Duration;
 
 use cluster::links::ConnectError;
 use cluster::{Disk, NodeAddress, NodeId};
+use meerkat_storage::{ClusterRow, NodeRow, NodeState, Store, StoreError};
 
-use super::cluster_folder::{ClusterFolder, JoinState, NodeFile};
+use super::cluster_directory::{ClusterFolder, JoinState, NodeFile};
 use super::opening::{is_answered, random_identity};
 use super::plan::Role;
 use super::{ActError, ClusterMode, ClusterNode, JoinProgress, Membership, OpenError, Plan};
-use crate::storage::{ClusterRow, NodeRow, NodeState, Store, StoreError};
 
 /// How long a node that was removed may take to learn it, for which it looks at the database every few seconds.
 const LEARNED: Duration = Duration::from_secs(10);

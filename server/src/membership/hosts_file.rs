@@ -4,7 +4,7 @@
 use std::io::{self, Read};
 use std::net::{IpAddr, SocketAddr};
 
-use crate::saved_text;
+use meerkat_base::text_encoding;
 
 const FILE: &str = "/member/hosts";
 /// What is read of it: some ten thousand names.
@@ -24,7 +24,7 @@ pub fn known_addresses(host: &str) -> Vec<IpAddr> {
 pub fn text() -> String {
     let mut bytes = Vec::new();
     let read = std::fs::File::open(FILE).and_then(|file| file.take(LARGEST).read_to_end(&mut bytes));
-    match (read, saved_text::decoded(&bytes)) {
+    match (read, text_encoding::decoded(&bytes)) {
         (Ok(_), Ok(text)) => text,
         _ => String::new(),
     }

@@ -10,14 +10,14 @@ use std::time::Duration;
 use cluster::links::{ConnectError, ProbeReply, Reason};
 use cluster::transport::Transport;
 use cluster::{NodeAddress, NodeId};
+use meerkat_storage::{NodeRow, NodeState, StoreError};
 
-use super::cluster_folder::{JoinState, NodeFile};
+use super::cluster_directory::{JoinState, NodeFile};
 use super::log_position::LogPosition;
-use super::names::{self, Awaited};
+use super::name_resolution::{self, Awaited};
 use super::opening::random_identity;
 use super::plan::{Other, Role};
 use super::{ClusterNode, JoinProgress, lookup, say};
-use crate::storage::{NodeRow, NodeState, StoreError};
 
 /// The pause between two rounds of probes grows from the first to the second.
 const PAUSE: (Duration, Duration) = (Duration::from_millis(200), Duration::from_secs(5));
@@ -283,7 +283,7 @@ async fn watch_membership(inner: &ClusterNode) {
     let (mut awaited, mut position) = (Awaited::default(), LogPosition::default());
     loop {
         match sync_with_database(inner).await {
-            Ok(rows) => awaited.look(names::joining(&rows, inner).iter()).await,
+            Ok(rows) => awaited.look(name_resolution::joining(&rows, inner).iter()).await,
             Err(error) => tracing::debug!(%error, "the database does not say who the nodes are"),
         }
         position.record(inner).await;

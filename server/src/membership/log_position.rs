@@ -5,11 +5,11 @@
 use std::time::Duration;
 
 use bytes::Bytes;
+use meerkat_storage::{Store, StoreError, Write};
 use tokio::time::{Instant, timeout};
 
-use super::cluster_folder::ClusterFolder;
+use super::cluster_directory::ClusterFolder;
 use super::{ClusterNode, OpenError};
-use crate::storage::{Store, StoreError, Write};
 
 const COLLECTION: &str = "cluster log";
 /// Of so many nodes it is known, the latest ones: each id is one, also of nodes that are gone.

@@ -5,14 +5,14 @@
 //! after an upgrade), `status_report.rs` what an operator sees, `log_position.rs` notices a log that was put back from
 //! a backup. The agreement itself is the crate `cluster`; nothing here knows a stanza.
 
-mod cluster_folder;
+mod cluster_directory;
 mod environment;
 mod erlang;
 mod force_new_cluster;
 mod hosts_file;
 mod joining;
 mod log_position;
-mod names;
+mod name_resolution;
 mod node_identity;
 mod opening;
 mod operator_actions;
@@ -27,21 +27,21 @@ use std::sync::{Arc, OnceLock};
 
 use cluster::links::Links;
 use cluster::{Cluster, Member, NodeId};
+use meerkat_config::NodeName;
+use meerkat_storage::{Store, StoreError};
+use meerkat_telemetry::health::Condition;
 use parking_lot::Mutex;
 use tokio::sync::watch;
 
-use crate::config::NodeName;
-use crate::storage::{Store, StoreError};
-use crate::telemetry::health::Condition;
-pub(crate) use cluster_folder::ClusterFolder;
-use cluster_folder::NodeFile;
+pub(crate) use cluster_directory::ClusterFolder;
+use cluster_directory::NodeFile;
 pub use environment::read_environment;
 pub use erlang::running_db_nodes;
 pub use force_new_cluster::force_new_cluster;
 pub use hosts_file::lookup;
 pub use opening::Opening;
-pub use operator_actions::{ActError, Joins};
-pub use plan::{HostEnvironment, Other, Part, Plan, PlanError, Proof, Role, plan};
+pub use operator_actions::ActError;
+pub use plan::{Other, Part, Plan, Proof, Role, plan};
 use raft_thread::RaftThread;
 pub use status_report::{ClusterReport, MemberReport, NodeReport, SessionReport};
 

@@ -1,7 +1,8 @@
 //! Which node this is: what its data folder says, against what the database says.
 
-use super::cluster_folder::{JoinState, NodeFile};
-use crate::storage::{ClusterRow, NodeRow, NodeState};
+use meerkat_storage::{ClusterRow, NodeRow, NodeState};
+
+use super::cluster_directory::{JoinState, NodeFile};
 
 #[derive(Debug, PartialEq, Eq)]
 pub enum NodeIdentity {

@@ -9,11 +9,16 @@ use cluster::links::{self, Links, LinksParts};
 use cluster::{
     Boot, Disk, Events, Member, MemberParts, MessageReceiver, NodeAddress, NodeId, SessionTable, SingleNode,
 };
+use meerkat_base::random::random_bytes;
+use meerkat_net::tls::pem::{self, PemContent};
+use meerkat_router::peers::on_server_runtime;
+use meerkat_storage::{NodeState, Store};
+use meerkat_telemetry::health::{Condition, Health};
 use tokio::net::TcpStream;
 use tokio::runtime::Handle;
 use tokio::sync::watch;
 
-use super::cluster_folder::{ClusterFolder, JoinState, NodeFile};
+use super::cluster_directory::{ClusterFolder, JoinState, NodeFile};
 use super::node_identity::{NodeIdentity, decide_identity};
 use super::plan::{Part, Plan, Proof, Role};
 use super::raft_thread::RaftThread;
@@ -21,12 +26,6 @@ use super::removed_node::RemovedNode;
 use super::{
     ClusterMode, ClusterNode, JoinProgress, Membership, OpenError, joining, log_position, say, upgrading,
 };
-use crate::config;
-use crate::random::random_bytes;
-use crate::router::peers::on_server_runtime;
-use crate::storage::{NodeState, Store};
-use crate::telemetry::health::{Condition, Health};
-use crate::tls::pem::{self, PemContent};
 
 /// How long somebody who has this node's name has to say so.
 const TWIN: Duration = Duration::from_secs(1);
@@ -34,7 +33,7 @@ const TWIN: Duration = Duration::from_secs(1);
 /// What a node is made of.
 pub struct Opening<'a> {
     pub plan: Plan,
-    pub config: &'a config::Config,
+    pub config: &'a meerkat_config::Config,
     pub data_dir: &'a Path,
     pub store: Arc<dyn Store>,
     pub events: Arc<dyn Events>,
@@ -93,12 +92,12 @@ impl Membership {
     }
 
     /// A single node.
-    pub fn alone(name: config::NodeName) -> Arc<Membership> {
+    pub fn alone(name: meerkat_config::NodeName) -> Arc<Membership> {
         Membership::beside(name, Arc::new(SingleNode::new(Boot(micros()))))
     }
 
     /// A node whose table is seen to by somebody else.
-    pub fn beside(name: config::NodeName, cluster: Arc<dyn cluster::Cluster>) -> Arc<Membership> {
+    pub fn beside(name: meerkat_config::NodeName, cluster: Arc<dyn cluster::Cluster>) -> Arc<Membership> {
         Arc::new(Membership { name, cluster, kind: ClusterMode::Alone })
     }
 }
@@ -133,7 +132,7 @@ fn without_database(plan: &Plan, part: &Part) -> Result<Arc<Membership>, OpenErr
 }
 
 /// Why a node whose store is no other node's joins nobody.
-pub(super) fn keeps_for_itself(name: &config::NodeName, with: &str) -> String {
+pub(super) fn keeps_for_itself(name: &meerkat_config::NodeName, with: &str) -> String {
     format!(
         "{name} cannot join {with}: storage.main is a store that each node has for itself, so that each would keep its \
          own accounts and messages; set storage.main = \"postgres\" and storage.postgres.url on all nodes \
@@ -199,7 +198,7 @@ pub(super) async fn is_answered(address: &str) -> bool {
     matches!(tokio::time::timeout(TWIN, connecting).await, Ok(Ok(_)))
 }
 
-fn outside(name: &config::NodeName, id: u32, condition: &Condition) -> super::RemovedSelf {
+fn outside(name: &meerkat_config::NodeName, id: u32, condition: &Condition) -> super::RemovedSelf {
     let why = format!(
         "{name} was removed from the cluster (it was node {id}), and stays out of it: `meerkatctl cluster join` takes it \
          in again"

@@ -5,14 +5,14 @@ use std::time::Duration;
 
 use cluster::{ClusterStatus, NodeId, NodeStatus, Role};
 use futures_util::future::join_all;
+use meerkat_config::NodeName;
+use meerkat_storage::{NodeState, Store};
 
 use super::environment::read_environment_with;
 use super::opening::{is_answered, keeps_for_itself};
 use super::plan::{self, Plan, PlanError};
 use super::status_report::is_called;
 use super::{ClusterMode, ClusterNode, JoinProgress, Membership};
-use crate::config::{self, NodeName};
-use crate::storage::{NodeState, Store};
 
 /// How long a change of members may take.
 const CHANGE: Duration = Duration::from_secs(20);
@@ -42,7 +42,7 @@ impl Membership {
     pub async fn join(
         &self,
         data_dir: &Path,
-        config: &config::Cluster,
+        config: &meerkat_config::Cluster,
         store: &dyn Store,
         with: &NodeName,
     ) -> Result<Joins, ActError> {
@@ -85,9 +85,9 @@ impl Membership {
     }
 
     /// Whether the next start would be that of a node of a cluster.
-    fn would_join(&self, config: &config::Cluster, with: &NodeName) -> Result<(), ActError> {
-        let around =
-            read_environment_with(&config::environment(), Some(with.clone())).map_err(ActError::Refused)?;
+    fn would_join(&self, config: &meerkat_config::Cluster, with: &NodeName) -> Result<(), ActError> {
+        let around = read_environment_with(&meerkat_config::environment(), Some(with.clone()))
+            .map_err(ActError::Refused)?;
         match plan::plan(&around, config) {
             Ok(Plan { part: Some(part), .. }) if part.role != plan::Role::JoinsNobody => Ok(()),
             Ok(_) => Err(ActError::Refused(format!(
@@ -109,7 +109,7 @@ impl Membership {
         rows.retain(|row| row.state == NodeState::Member && row.name != self.name.as_str());
         let places: Vec<String> = match rows.iter().any(|row| row.name == with.as_str()) {
             true => rows.into_iter().map(|row| row.address).collect(),
-            false => vec![config::address(with.host(), port)],
+            false => vec![meerkat_config::address(with.host(), port)],
         };
         match join_all(places.iter().map(|place| is_answered(place))).await.contains(&true) {
             true => Ok(()),

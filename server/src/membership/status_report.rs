@@ -2,11 +2,11 @@
 
 use cluster::links::LinkStatus;
 use cluster::{Cluster, ClusterStatus, NodeId, Presence, Role};
+use meerkat_storage::NodeState;
+use meerkat_telemetry::cluster::{ClusterReading, Links};
 use serde::{Deserialize, Serialize};
 
 use super::{ClusterMode, ClusterNode, JoinProgress, Membership, running_db_nodes};
-use crate::storage::NodeState;
-use crate::telemetry::cluster::{ClusterReading, Links};
 
 /// One node.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -373,7 +373,7 @@ impl ClusterNode {
         }
         nodes.sort_by_key(|node| node.id);
         for node in nodes.iter_mut().filter(|node| !node.own && node.state != "up") {
-            node.trouble = super::names::unknown(&node.address).await;
+            node.trouble = super::name_resolution::unknown(&node.address).await;
         }
         nodes
     }

@@ -6,9 +6,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cluster::{ClusterStatus, NodeStatus, UpgradeError};
+use meerkat_storage::{Store, StoreError};
 
 use super::{ActError, ClusterMode, ClusterNode, Membership};
-use crate::storage::{Store, StoreError};
 
 /// How often the leader looks whether all members read a later version.
 const LOOK: Duration = Duration::from_secs(5);

@@ -4,12 +4,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cluster::NodeId;
+use meerkat_base::future::Fut;
+use meerkat_router::peers::{CommandHandler, NodeCommand};
 use serde::de::DeserializeOwned;
 use serde_json::json;
 
 use super::Node;
-use crate::future::Fut;
-use crate::router::peers::{CommandHandler, NodeCommand};
 
 /// Enough for a stream to close.
 const PATIENCE: Duration = Duration::from_secs(8);

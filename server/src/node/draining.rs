@@ -5,11 +5,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cluster::NodeId;
+use meerkat_router::peers::Drain;
+use meerkat_router::session::{End, Session};
 use tokio::time::{Instant, sleep};
 
 use super::Node;
-use crate::router::peers::Drain;
-use crate::session::{End, Session};
 
 /// So many streams end at one time, so that their clients do not all log in elsewhere in the same moment; more where
 /// time would not do for all.

@@ -5,14 +5,14 @@ use std::sync::{Arc, LazyLock, Weak};
 use std::time::Duration;
 
 use cluster::{Entry, Presence, RESERVED_DOMAIN, SessionId};
+use meerkat_router::Router;
+use meerkat_router::federation::WIRE_VERSION;
+use meerkat_storage::{Failover, Lineage, StoreError};
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout};
 use xmpp_core::{BareJid, Jid};
 
 use super::Node;
-use crate::router::Router;
-use crate::router::routes::WIRE_VERSION;
-use crate::storage::{Failover, Lineage, StoreError};
 
 /// Each node claims a resource of this address, which puts its lineage into the Raft log ([`Statement::resource`]).
 /// Earlier releases replicate such claims without looking at them.

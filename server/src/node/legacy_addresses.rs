@@ -3,9 +3,8 @@
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
+use meerkat_storage::Store;
 use xmpp_core::jid::LegacyAddresses;
-
-use crate::storage::Store;
 
 /// Every release that knows this schema version reads current Unicode and foreign addresses.
 const FIRST_SCHEMA: u32 = 15;

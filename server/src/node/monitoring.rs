@@ -4,15 +4,15 @@
 use std::net::SocketAddr;
 use std::sync::{Arc, OnceLock, Weak};
 
+use meerkat_config::Config;
+use meerkat_telemetry::health::Health;
+use meerkat_telemetry::http::{Shown, serve};
+use meerkat_telemetry::metrics::Metrics;
+use meerkat_transport::listener::listen;
 use parking_lot::Mutex;
 
 use super::ports::unless_default;
 use super::{Node, StartError};
-use crate::config::Config;
-use crate::streams::listener::listen;
-use crate::telemetry::health::Health;
-use crate::telemetry::http::{Shown, serve};
-use crate::telemetry::metrics::Metrics;
 
 #[derive(Default)]
 pub struct Monitoring {

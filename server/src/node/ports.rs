@@ -3,19 +3,20 @@
 use std::net::SocketAddr;
 use std::sync::Arc;
 
+use meerkat_config::{Config, Listen};
+use meerkat_net::open_files::Budget;
+use meerkat_transport::admission::reserve::Reserve;
+use meerkat_transport::listener::Listener;
+
 use super::{Node, StartError};
-use crate::config::{self, Config, Listen};
-use crate::open_files::Budget;
-use crate::streams::listener::Listener;
-use crate::streams::reserve::Reserve;
 
 /// Where a node listens.
 #[derive(Default)]
 pub struct Listening {
-    pub c2s: Vec<(SocketAddr, config::TlsMode)>,
-    pub s2s: Vec<(SocketAddr, config::S2sTls)>,
+    pub c2s: Vec<(SocketAddr, meerkat_config::TlsMode)>,
+    pub s2s: Vec<(SocketAddr, meerkat_config::S2sTls)>,
     pub component: Vec<SocketAddr>,
-    pub http: Vec<(SocketAddr, config::HttpTls)>,
+    pub http: Vec<(SocketAddr, meerkat_config::HttpTls)>,
     pub metrics: Vec<SocketAddr>,
 }
 
@@ -41,7 +42,7 @@ impl Node {
             )?;
             let (c2s, tls) = (self.c2s.clone(), at.tls);
             let listener =
-                if tls == config::TlsMode::Direct { listener } else { listener.with_health_checks() };
+                if tls == meerkat_config::TlsMode::Direct { listener } else { listener.with_health_checks() };
             listening.c2s.push((listener.address, tls));
             tokio::spawn(
                 listener.run(self.closing.subscribe(), move |arrival| c2s.clone().serve(arrival, tls)),
@@ -95,9 +96,9 @@ impl Node {
             let address = SocketAddr::new(config.modules.proxy.ip, config.modules.proxy.port);
             let socks5 = self.socks5.clone();
             let listener =
-                Listener::bind(address, 128, crate::socks5::CONNECTIONS, &[], reserve).map_err(|error| {
-                    StartError::Listen { address, key: "modules.proxy.port".to_owned(), error }
-                })?;
+                Listener::bind(address, 128, meerkat_transport::socks5::CONNECTIONS, &[], reserve).map_err(
+                    |error| StartError::Listen { address, key: "modules.proxy.port".to_owned(), error },
+                )?;
             let _ = socks5.proxy.address.set(listener.address);
             tokio::spawn(
                 listener.run(self.closing.subscribe(), move |arrival| socks5.clone().serve(arrival)),

@@ -3,14 +3,15 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use meerkat_config::{Config, Domain};
+use meerkat_net::tls::{CertificateError, StoredIdentity};
+use meerkat_router::session::End;
+use meerkat_services::accounts::DirectoryError;
+use meerkat_services::domains::{self as stored, DomainState, SealedPair, StoredDomains};
+use meerkat_storage::{AccountPager, StoreError};
+
 use super::Node;
-use super::parts::domains;
-use crate::config::{self, Config, Domain};
-use crate::directory::DirectoryError;
-use crate::domains::{self as stored, DomainState, SealedPair, StoredDomains};
-use crate::session::End;
-use crate::storage::{AccountPager, StoreError};
-use crate::tls::{CertificateError, StoredIdentity};
+use super::wiring::domains;
 
 /// A node that missed the news of a domain finds it after so long.
 const READ_EVERY: Duration = Duration::from_secs(60);
@@ -36,14 +37,14 @@ impl Node {
 
     /// Takes up what a new configuration changes without a restart. Gives every change, with whether
     /// it applies now, and the certificates that cannot be used. Reads files: not for the reactor.
-    pub fn reload(&self, mut new: Config) -> (Vec<config::Change>, Vec<CertificateError>) {
+    pub fn reload(&self, mut new: Config) -> (Vec<meerkat_config::Change>, Vec<CertificateError>) {
         if new.general.data_dir.is_none() {
-            new.storage.choose_main(&self.data_dir, crate::plugins::tools::sqlite_has_data);
+            new.storage.choose_main(&self.data_dir, meerkat_backends::maintenance::status::sqlite_has_data);
             new.settle(self.data_dir.clone());
         }
         let mut sources = self.sources.lock();
-        let changes = config::diff(&sources.configured, &new);
-        sources.configured = Arc::new(config::reloaded(&sources.configured, &new));
+        let changes = meerkat_config::diff(&sources.configured, &new);
+        sources.configured = Arc::new(meerkat_config::reloaded(&sources.configured, &new));
         (changes, self.apply(&sources))
     }
 

@@ -1,6 +1,6 @@
 //! Whether the nodes of a cluster share the directories in which they keep uploads and the cold archive.
 //!
-//! Each node creates a marker in its directory (`plugins/disk/marker.rs`) and then publishes the marker's nonce in the
+//! Each node creates a marker in its directory (`storage/disk/marker.rs`) and then publishes the marker's nonce in the
 //! database. A node that cannot see the published marker of another running node does not share that node's directory.
 
 use std::hash::{BuildHasher, RandomState};
@@ -8,13 +8,13 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
+use meerkat_base::finding::{Finding, Level};
+use meerkat_config::{ColdStore, Config, UploadStore};
+use meerkat_storage::disk::marker;
+use meerkat_storage::{NodeState, StoreError, Write};
 use tokio::time::{Instant, timeout};
 
 use super::Node;
-use crate::config::{ColdStore, Config, UploadStore};
-use crate::plugins::disk::marker;
-use crate::storage::finding::{Finding, Level};
-use crate::storage::{NodeState, StoreError, Write};
 
 /// The shared items: `NODE-ID DIRECTORY-KIND` holds the nonce in hexadecimal, or nothing if the node has no such directory.
 const COLLECTION: &str = "directory markers";

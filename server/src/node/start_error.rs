@@ -3,10 +3,11 @@
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
-use crate::http_client::HttpError;
+use meerkat_net::http_client::HttpError;
+use meerkat_net::tls::CertificateError;
+use meerkat_storage::StoreError;
+
 use crate::membership::OpenError;
-use crate::storage::StoreError;
-use crate::tls::CertificateError;
 
 /// Each is a sentence that says what to do.
 #[derive(Debug)]

@@ -2,7 +2,7 @@
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, UdpSocket};
 
-use crate::dns::is_public;
+use meerkat_net::dns::is_public;
 
 /// Documentation addresses (RFC 5737, RFC 3849). Connecting a UDP socket selects a route and sends nothing.
 const ROUTE_PROBES: [IpAddr; 2] =

@@ -5,12 +5,12 @@ use std::io;
 use std::os::unix::fs::{MetadataExt, PermissionsExt, lchown};
 use std::path::Path;
 
+use meerkat_base::atomic_file;
+use meerkat_config::Secret;
 use sha2::{Digest, Sha256};
 use xmpp_core::BareJid;
 
 use super::Options;
-use crate::atomic_file;
-use crate::config::Secret;
 
 /// SHA-256 of packaging/meerkat.toml in each release. Only these files are replaced.
 const PACKAGED: &[&str] = &[

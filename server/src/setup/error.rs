@@ -3,9 +3,9 @@
 use std::path::PathBuf;
 use std::{fmt, io};
 
-use crate::acme::AcmeError;
-use crate::config::Problems;
-use crate::http_client::HttpError;
+use meerkat_config::Problems;
+use meerkat_net::http_client::HttpError;
+use meerkat_services::acme::AcmeError;
 
 #[derive(Debug)]
 pub enum SetupError {

@@ -12,13 +12,12 @@ mod records;
 use std::net::IpAddr;
 use std::path::PathBuf;
 
+use crate::ctl::db::Place;
 pub use addresses::Addresses;
 pub use error::SetupError;
 pub use network::Network;
 pub use plan::Plan;
 pub use records::{Record, ports, records};
-
-use crate::database::Place;
 
 #[derive(clap::Args)]
 pub struct Options {

@@ -1,12 +1,12 @@
 //! Setup's queries to DNS and to the CA, as blocking calls.
 
 use futures_util::future::join_all;
+use meerkat_net::dns::Zone;
+use meerkat_net::http_client;
+use meerkat_services::acme;
 use tokio::runtime::{Builder, Runtime};
 
 use super::{Addresses, Plan, Record, SetupError};
-use crate::acme;
-use crate::dns::Zone;
-use crate::http_client;
 
 pub struct Network<'a> {
     runtime: Runtime,

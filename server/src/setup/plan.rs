@@ -4,11 +4,11 @@ use std::io;
 use std::net::{Ipv4Addr, TcpListener};
 use std::path::{Path, PathBuf};
 
+use meerkat_config::{Config, Domain, Secret};
+use meerkat_net::tls::{ascii, is_public_name};
 use xmpp_core::BareJid;
 
 use super::{Options, SetupError, config_file};
-use crate::config::{self, Config, Domain, Secret};
-use crate::tls::{ascii, is_public_name};
 
 const DEFAULT_ADMIN: &str = "admin";
 
@@ -40,13 +40,14 @@ impl Plan {
         let has_local_metrics =
             String::from_utf8_lossy(existing.as_deref().unwrap_or_default()).contains("\n[[listen.metrics]]");
         let text = config_file::render(options, &admin, other_host, has_local_metrics);
-        let environment = config::environment();
+        let environment = meerkat_config::environment();
         // Also validates the options.
-        let generated = config::parse(&text, Path::new("the generated configuration"), &environment);
+        let generated = meerkat_config::parse(&text, Path::new("the generated configuration"), &environment);
         let generated = generated.map_err(SetupError::Configuration)?;
 
         if existing.is_none_or(|contents| config_file::is_packaged(&contents)) {
-            let written = config::parse(&text, &file, &[]).map_err(SetupError::Configuration)?.tls.acme;
+            let written =
+                meerkat_config::parse(&text, &file, &[]).map_err(SetupError::Configuration)?.tls.acme;
             let acme = &generated.tls.acme;
             let overridden = [
                 ("tls.acme.directory", acme.directory != written.directory),
@@ -60,7 +61,7 @@ impl Plan {
                 None => Ok(Plan::of(domain, admin, file, Some(text), generated)),
             };
         }
-        let config = config::load(Some(&file), &environment).map_err(SetupError::Configuration)?;
+        let config = meerkat_config::load(Some(&file), &environment).map_err(SetupError::Configuration)?;
         if !config.general.hosts.contains(&domain) || !config.tls.acme.enabled {
             let hook = options.dns_hook.as_deref().filter(|hook| !hook.is_empty());
             let settings =

@@ -2,11 +2,12 @@
 
 use std::net::IpAddr;
 
+use meerkat_config::{HttpTls, MUC_LABEL, PUBSUB_LABEL, S2sTls, TlsMode};
+use meerkat_net::dns::Zone;
+use meerkat_net::tls::ascii;
+
 use super::config_file::CHALLENGE_PORT;
 use super::{Addresses, Plan};
-use crate::config::{HttpTls, MUC_LABEL, PUBSUB_LABEL, S2sTls, TlsMode};
-use crate::dns::Zone;
-use crate::tls::ascii;
 
 const TTL_SECONDS: u32 = 3600;
 const UNKNOWN_IPV4: &str = "YOUR-PUBLIC-IPV4-ADDRESS";

@@ -12,12 +12,12 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
+use meerkat_backends::postgres::{self, Postgres};
+use meerkat_backends::sqlite::{self, Sqlite};
+use meerkat_storage::{Store, Write};
 use meerkat_tests::client::{Client, PASSWORD};
 use meerkat_tests::ports::free_port;
 use meerkat_tests::postgres::PostgresServer;
-use server::plugins::postgres::{self, Postgres};
-use server::plugins::sqlite::{self, Sqlite};
-use server::storage::{Store, Write};
 use tokio::net::TcpStream;
 use tokio::sync::Mutex;
 use tokio::time::{sleep, timeout};

@@ -6,9 +6,9 @@ use std::net::SocketAddr;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;
+use meerkat_config::{Config, Limit, Save, TlsMode};
+use meerkat_net::socket::memory::{MemorySocket, pair};
 use meerkat_tests::test_server::{PASSWORD, TestServer};
-use server::config::{Config, Limit, Save, TlsMode};
-use server::streams::memory_socket::{MemorySocket, pair};
 use xmpp_core::{BareJid, ns};
 
 /// As many as a client sends before it waits.

@@ -15,8 +15,8 @@ use std::io::Write as _;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use server::plugins::sqlite::{Options, Sqlite};
-use server::storage::{
+use meerkat_backends::sqlite::{Options, Sqlite};
+use meerkat_storage::{
     AccountNumber, Draft, MessageId, OfflineQueue, Owner, Store, StoreError, Users, Write, Written,
 };
 use xmpp_core::BareJid;

@@ -4,7 +4,7 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;
-use server::config::TlsMode;
+use meerkat_config::TlsMode;
 
 use super::run::{Done, Run, unexpected};
 use crate::actor::{Managed, SM, is_presence};

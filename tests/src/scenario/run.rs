@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::time::Duration;
 
-use server::config::{self, Config};
-use server::storage::Subscription;
+use meerkat_config::Config;
+use meerkat_storage::Subscription;
 use tokio::time::{Instant, sleep};
 use xmpp_core::BareJid;
 
@@ -302,6 +302,6 @@ fn bare(address: &str) -> Result<BareJid, String> {
 }
 
 fn configuration(toml: &str) -> Result<Config, String> {
-    config::parse(toml, Path::new("the scenario's configuration"), &[])
+    meerkat_config::parse(toml, Path::new("the scenario's configuration"), &[])
         .map_err(|problems| problems.to_string())
 }

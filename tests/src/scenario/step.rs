@@ -3,8 +3,8 @@
 use std::net::IpAddr;
 use std::time::Duration;
 
-use server::config::TlsMode;
-use server::storage::{StoreError, Subscription};
+use meerkat_config::TlsMode;
+use meerkat_storage::{StoreError, Subscription};
 
 use crate::xml::{self, Node};
 

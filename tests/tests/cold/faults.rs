@@ -1,10 +1,10 @@
 //! Files that cannot be reached, that are not there, and that are not what they were.
 
 use bytes::Bytes;
+use meerkat_backends::s3::{self, S3};
+use meerkat_storage::archive::{End, Filter};
+use meerkat_storage::{Archive, Blobs, Shown, StoreError, Unwatched};
 use meerkat_tests::s3::S3Server;
-use server::plugins::s3::{self, S3};
-use server::storage::archive::{End, Filter};
-use server::storage::{Archive, Blobs, Shown, StoreError, Unwatched};
 
 use crate::fixture::*;
 
@@ -17,9 +17,9 @@ async fn without_s3_no_page_lacks_a_message() {
     for kind in BOTH {
         let fixture = Fixture::new(kind).await;
         let expected = all(&*fixture.store, fixture.juliet, &Filter::default(), End::Oldest, 50).await;
-        let bounds = server::cold::Bounds { messages: 200, bytes: 1 << 20 };
+        let bounds = meerkat_storage::cold_archive::Bounds { messages: 200, bytes: 1 << 20 };
         let cold = || {
-            server::cold::Cold::new(
+            meerkat_storage::cold_archive::Cold::new(
                 fixture.store.clone(),
                 vec![blobs()],
                 std::sync::Arc::new(Unwatched),
@@ -82,8 +82,8 @@ async fn a_flipped_byte_and_a_missing_file_are_found() {
     let other = cold(&fixture.store, &fixture.bucket);
     for (file, damaged) in [(flipped, true), (missing, false)] {
         let within = Filter {
-            after: Some(server::storage::MessageId(file.first.0.saturating_sub(1))),
-            before: Some(server::storage::MessageId(file.last.0 + 1)),
+            after: Some(meerkat_storage::MessageId(file.first.0.saturating_sub(1))),
+            before: Some(meerkat_storage::MessageId(file.last.0 + 1)),
             ..Filter::default()
         };
         let read = try_all(&*other, fixture.romeo, &within, End::Oldest, 50).await;
@@ -94,7 +94,7 @@ async fn a_flipped_byte_and_a_missing_file_are_found() {
     }
 }
 
-async fn put(blobs: &dyn Blobs, file: &server::storage::ColdFile, bytes: Vec<u8>) {
+async fn put(blobs: &dyn Blobs, file: &meerkat_storage::ColdFile, bytes: Vec<u8>) {
     let shown = Shown { media_type: None, disposition: "attachment".to_owned() };
     let content = Box::pin(futures_util::stream::iter([Ok(Bytes::from(bytes))]));
     blobs.put(&name(file), file.bytes, &shown, content).await.expect("puts");

@@ -4,16 +4,17 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{SystemTime, UNIX_EPOCH};
 
+use meerkat_backends::postgres::{self, Postgres};
+use meerkat_backends::s3::{self, S3};
+use meerkat_backends::sqlite::{self, Sqlite};
+use meerkat_base::time::Millis;
+use meerkat_storage::archive::{End, Filter};
+use meerkat_storage::cold_archive::format::{self, Entry};
+use meerkat_storage::cold_archive::{Bounds, Cold, Moved};
+use meerkat_storage::jobs::lease::JobLease;
+use meerkat_storage::*;
 use meerkat_tests::postgres::PostgresServer;
 use meerkat_tests::s3::S3Server;
-use server::cold::format::{self, Entry};
-use server::cold::{Bounds, Cold, Moved};
-use server::job_lease::JobLease;
-use server::plugins::postgres::{self, Postgres};
-use server::plugins::s3::{self, S3};
-use server::plugins::sqlite::{self, Sqlite};
-use server::storage::archive::{End, Filter};
-use server::storage::*;
 use sqlx::postgres::PgConnection;
 use sqlx::{AssertSqlSafe, Connection};
 use tempfile::TempDir;
@@ -82,7 +83,7 @@ impl Fixture {
     }
 
     /// Removes and rewrites what is due in two hours.
-    pub async fn tidy(&self) -> server::cold::Tidied {
+    pub async fn tidy(&self) -> meerkat_storage::cold_archive::Tidied {
         self.cold.tidy(&mut self.turn(), self.now + 2 * 3_600_000).await.expect("tidies")
     }
 

@@ -4,9 +4,9 @@ use std::pin::Pin;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::task::{Context, Poll};
 
-use server::job_lease::JobLease;
-use server::storage::archive::{End, Filter};
-use server::storage::{Archive, Job, Store};
+use meerkat_storage::archive::{End, Filter};
+use meerkat_storage::jobs::lease::JobLease;
+use meerkat_storage::{Archive, Job, Store};
 
 use crate::fixture::*;
 
@@ -86,7 +86,7 @@ async fn a_sleeper_moves_nothing() {
     execute(&fixture.url, "UPDATE lease SET until = now() - interval '1 second'").await;
     fixture.turn().take().await.expect("asks").expect("it ran out");
     let slept = fixture.cold.move_before(&mut sleeper, before, fixture.now).await;
-    assert!(matches!(slept, Err(server::storage::StoreError::Conflict(_))), "{slept:?}");
+    assert!(matches!(slept, Err(meerkat_storage::StoreError::Conflict(_))), "{slept:?}");
     assert_eq!(fixture.catalogue().await, []);
 }
 

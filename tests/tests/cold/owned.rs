@@ -1,8 +1,8 @@
 //! What is given up leaves the files: an account's with the account, and what is older than is kept.
 
-use server::retention;
-use server::storage::archive::{End, Filter, Keep};
-use server::storage::{Archive, Job, Leases, MessageId, OfflineQueue, RoomStore, RoomWrite, Store, Write};
+use meerkat_services::archive::retention;
+use meerkat_storage::archive::{End, Filter, Keep};
+use meerkat_storage::{Archive, Job, Leases, MessageId, OfflineQueue, RoomStore, RoomWrite, Store, Write};
 use xmpp_core::BareJid;
 
 use crate::fixture::*;
@@ -27,7 +27,7 @@ async fn a_removed_account_leaves_no_entry_in_any_file() {
         let entries = fixture.entries().await;
         assert!(entries.iter().all(|entry| entry.owner == fixture.juliet));
         // What he said to her is hers; what he said to others is nowhere.
-        let said = |entry: &server::cold::format::Entry, what: &str| {
+        let said = |entry: &meerkat_storage::cold_archive::format::Entry, what: &str| {
             String::from_utf8_lossy(&entry.stanza).contains(what)
         };
         assert!(entries.iter().all(|entry| !said(entry, "only of Romeo")));

@@ -1,7 +1,7 @@
 //! What is read after a move is what was read before it.
 
-use server::storage::archive::{End, Filter};
-use server::storage::{AccountNumber, MessageId, OfflineQueue, RemoteJidHash, Store};
+use meerkat_storage::archive::{End, Filter};
+use meerkat_storage::{AccountNumber, MessageId, OfflineQueue, RemoteJidHash, Store};
 
 use crate::fixture::*;
 
@@ -109,7 +109,7 @@ async fn a_second_server_asks_for_a_cold_page() {
     let other = cold(&open(Kind::Postgres, &fixture.url).await, &fixture.bucket);
     assert_eq!(all(&*other, fixture.juliet, &Filter::default(), End::Oldest, 50).await, expected);
     let jid = xmpp_core::BareJid::parse(ROMEO).expect("an address");
-    fixture.cold.write(server::storage::Write::RemoveAccount { jid }).await.expect("removes");
+    fixture.cold.write(meerkat_storage::Write::RemoveAccount { jid }).await.expect("removes");
     assert!(fixture.tidy().await.rewritten >= 3);
     // It remembers blocks of files that are gone, and reads the others.
     assert_eq!(all(&*other, fixture.juliet, &Filter::default(), End::Oldest, 50).await, expected);
@@ -126,10 +126,10 @@ async fn a_copied_database_knows_its_files() {
     fixture.store.close().await;
     let url = meerkat_tests::postgres::PostgresServer::shared().database().await;
     let (from, to) = (
-        server::plugins::sqlite::Options::new(&fixture.url),
-        server::plugins::postgres::Options::new(&url).expect("a URL"),
+        meerkat_backends::sqlite::Options::new(&fixture.url),
+        meerkat_backends::postgres::Options::new(&url).expect("a URL"),
     );
-    server::plugins::copy::copy(&from, &to, &mut |_| {}).await.expect("copies");
+    meerkat_backends::maintenance::copy::copy(&from, &to, &mut |_| {}).await.expect("copies");
     let store = open(Kind::Postgres, &url).await;
     let copied = store.catalogue().expect("it has one").cold_files(0, false, 99).await.expect("reads");
     assert_eq!(copied, files);

@@ -3,6 +3,7 @@
 
 mod app_data;
 mod kept;
+mod log_filters;
 mod names;
 mod replies;
 mod then;

@@ -7,12 +7,12 @@ use std::time::Duration;
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use meerkat_config::Kafka;
 use meerkat_tests::aws::{CredentialServices, Session, is_presigned, offline, parameter};
 use meerkat_tests::kafka::KafkaServer;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::{ServerConfig, ServerConnection, StreamOwned};
-use server::config::Kafka;
 
 use crate::fixture::BROKERS;
 use crate::server::Server;

@@ -5,7 +5,6 @@ use std::path::Path;
 
 use meerkat_tests::ports::free_port;
 use meerkat_tests::postgres::PostgresServer;
-use server::config;
 use server::node::Node;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
@@ -46,7 +45,7 @@ async fn a_server_is_alive_while_it_waits_for_its_database_and_ready_after_it() 
         address.port(),
         postgres.url("postgres")
     );
-    let config = config::parse(&text, Path::new("meerkat.toml"), &[]).expect("a configuration");
+    let config = meerkat_config::parse(&text, Path::new("meerkat.toml"), &[]).expect("a configuration");
     let folder = tempfile::TempDir::new().expect("a folder");
     let data = folder.path().to_owned();
     let starting = tokio::spawn(async move { Node::open(config, &data).await });

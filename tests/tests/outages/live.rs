@@ -5,10 +5,9 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
+use meerkat_storage::{AccountNumber, Store, Write, Written};
 use meerkat_tests::client::{Client, PASSWORD};
-use server::config;
 use server::node::Node;
-use server::storage::{AccountNumber, Store, Write, Written};
 use tempfile::TempDir;
 use xmpp_core::BareJid;
 use xmpp_core::sasl::{ScramHash, ScramSecret};
@@ -63,7 +62,7 @@ impl Live {
              [[component]]\nname = \"{GATEWAY}\"\nsecret = \"{GATEWAY_SECRET}\"\n\
              [storage]\nmain = \"postgres\"\n[storage.postgres]\nurl = {url:?}\n{limits}"
         );
-        let config = config::parse(&text, Path::new("meerkat.toml"), &[]).expect("a configuration");
+        let config = meerkat_config::parse(&text, Path::new("meerkat.toml"), &[]).expect("a configuration");
         let node = Node::open(config, folder.path()).await.expect("the server starts");
         let listening = node.listen().expect("it listens");
         let (address, _) = listening.c2s[0];

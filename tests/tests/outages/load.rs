@@ -5,9 +5,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
+use meerkat_storage::AccountNumber;
+use meerkat_storage::archive::{End, Filter};
 use meerkat_tests::client::Client;
-use server::storage::AccountNumber;
-use server::storage::archive::{End, Filter};
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, timeout};

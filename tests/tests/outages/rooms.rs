@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
+use meerkat_storage::archive::{End, Filter};
 use meerkat_tests::postgres::ReplicatedPair;
-use server::storage::archive::{End, Filter};
 use xmpp_core::BareJid;
 
 use crate::live::{Live, next_with};

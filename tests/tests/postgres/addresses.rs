@@ -3,8 +3,8 @@
 use std::net::Ipv6Addr;
 use std::time::Duration;
 
+use meerkat_storage::Store;
 use meerkat_tests::postgres::PostgresServer;
-use server::storage::Store;
 use tokio::net::{TcpListener, TcpStream};
 
 use crate::fixture::open;

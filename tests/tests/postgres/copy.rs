@@ -3,18 +3,18 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use meerkat_tests::postgres::PostgresServer;
-use meerkat_tests::pubsub::furnished_node;
-use server::plugins::copy::copy;
-use server::plugins::postgres::Postgres;
-use server::plugins::sqlite::{self, Sqlite};
-use server::storage::archive::{End, Filter};
-use server::storage::outbox::{Bounds, Gate, WhenFull};
-use server::storage::subscription::Verb;
-use server::storage::{
+use meerkat_backends::maintenance::copy::copy;
+use meerkat_backends::postgres::Postgres;
+use meerkat_backends::sqlite::{self, Sqlite};
+use meerkat_storage::archive::{End, Filter};
+use meerkat_storage::outbox::{Bounds, Gate, WhenFull};
+use meerkat_storage::subscription::Verb;
+use meerkat_storage::{
     AccountNumber, Draft, File, FileQuota, Items, MessageId, OfflineQueue, OutboxPosition, Owner,
     RemoteJidHash, Role, RosterLimits, Store, StoreError, Users, Write, Written,
 };
+use meerkat_tests::postgres::PostgresServer;
+use meerkat_tests::pubsub::furnished_node;
 use sqlx::{Connection, SqliteConnection};
 use tempfile::TempDir;
 use tokio::sync::Notify;
@@ -65,7 +65,7 @@ async fn everything_is_copied_and_a_copy_that_was_cut_off_goes_on() {
     new_ones_come_behind(&one, &*other).await;
     one.close().await;
     other.close().await;
-    let findings = server::plugins::postgres::tools::check(&to).await.expect("checks");
+    let findings = meerkat_backends::postgres::tools::check(&to).await.expect("checks");
     // The suite's server does not wait for its disk.
     assert!(findings.iter().all(|finding| finding.contains(" is off: ")), "{findings:?}");
 }
@@ -248,7 +248,7 @@ async fn compare(one: &dyn Store, other: &dyn Store) {
         let (ours, theirs) =
             (one.roster(owner).await.expect("reads"), other.roster(owner).await.expect("reads"));
         assert_eq!((ours.version, &ours.items), (theirs.version, &theirs.items));
-        let since = server::storage::RosterVersion { counter: 1, ..ours.version };
+        let since = meerkat_storage::RosterVersion { counter: 1, ..ours.version };
         let changes = (one.roster_since(owner, since).await, other.roster_since(owner, since).await);
         assert_eq!(format!("{:?}", changes.0), format!("{:?}", changes.1));
         let ours = one.waiting(owner, MessageId(0), 10_000).await;

@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
+use meerkat_backends::postgres::{Options, Postgres};
+use meerkat_storage::in_doubt::Outcome;
+use meerkat_storage::{AccountNumber, Doubt, Store, StoreError, Users};
 use meerkat_tests::postgres::PostgresServer;
 use meerkat_tests::proxy::{Fault, Proxy, Route};
-use server::plugins::postgres::{Options, Postgres};
-use server::storage::doubt::Outcome;
-use server::storage::{AccountNumber, Doubt, Store, StoreError, Users};
 
 use crate::fixture::{bare, create, eventually, save, waiting};
 

@@ -7,10 +7,10 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
+use meerkat_backends::postgres::Postgres;
+use meerkat_storage::in_doubt::Outcome;
+use meerkat_storage::{AccountNumber, OfflineQueue, Store, StoreError, Users, Write};
 use meerkat_tests::postgres::PostgresServer;
-use server::plugins::postgres::Postgres;
-use server::storage::doubt::Outcome;
-use server::storage::{AccountNumber, OfflineQueue, Store, StoreError, Users, Write};
 use sqlx::Connection;
 use sqlx::postgres::PgConnection;
 

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use server::plugins::postgres::{Options, Postgres};
-use server::storage::{
+use meerkat_backends::postgres::{Options, Postgres};
+use meerkat_storage::{
     AccountNumber, Draft, MessageId, OfflineQueue, Owner, Store, StoreError, Write, Written,
 };
 use xmpp_core::BareJid;

@@ -4,10 +4,10 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
+use meerkat_backends::postgres::Postgres;
+use meerkat_storage::archive::Keep;
+use meerkat_storage::{AccountNumber, Archive, Job, Leases};
 use meerkat_tests::postgres::PostgresServer;
-use server::plugins::postgres::Postgres;
-use server::storage::archive::Keep;
-use server::storage::{AccountNumber, Archive, Job, Leases};
 
 use crate::fixture::{create, open, save, waiting};
 
@@ -37,7 +37,7 @@ async fn when_it_is_read(server: &PostgresServer, sql: &str) {
     server.execute("postgres", &trigger).await;
 }
 
-async fn make_months(store: &Postgres) -> Result<Vec<String>, server::storage::StoreError> {
+async fn make_months(store: &Postgres) -> Result<Vec<String>, meerkat_storage::StoreError> {
     let lease = store.lease(Job::Partitions, "test", Duration::from_secs(60)).await?.expect("it is free");
     store.tend_archives(&lease, &Keep::default()).await.map(|tended| tended.made)
 }

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
+use meerkat_storage::{Job, Lease, Leases, Store, StoreError, Users, Write};
 use meerkat_tests::postgres::PostgresServer;
-use server::storage::{Job, Lease, Leases, Store, StoreError, Users, Write};
 use sqlx::Connection;
 use sqlx::postgres::PgConnection;
 

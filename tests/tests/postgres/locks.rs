@@ -3,11 +3,11 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use meerkat_backends::postgres::{Postgres, diagnose, tools};
+use meerkat_base::finding::Level;
+use meerkat_storage::archive::{End, Filter};
+use meerkat_storage::{Archive, MessageId, OfflineQueue, Store, StoreError};
 use meerkat_tests::postgres::PostgresServer;
-use server::plugins::postgres::{Postgres, examine, tools};
-use server::storage::archive::{End, Filter};
-use server::storage::finding::Level;
-use server::storage::{Archive, MessageId, OfflineQueue, Store, StoreError};
 
 use crate::fixture::{create, open, options};
 
@@ -68,7 +68,7 @@ async fn archives_of_ten_years_are_read_by_many_at_once() {
     store.close().await;
 
     let setting = |said: &str| said.contains("max_locks_per_transaction is 10");
-    let findings = examine::examine(&options).await;
+    let findings = diagnose::examine(&options).await;
     let finding = findings.iter().find(|finding| setting(&finding.seen)).expect("doctor warns");
     assert_eq!(finding.level, Level::Warning);
     assert!(

@@ -1,14 +1,14 @@
 //! What an account owns goes with it: of every table it is known whether it belongs to accounts, and afterwards
 //! nothing anywhere has the address, or the words.
 
-use meerkat_tests::postgres::PostgresServer;
-use meerkat_tests::pubsub::furnished_node;
-use server::plugins::postgres::Postgres;
-use server::storage::subscription::Verb;
-use server::storage::{
+use meerkat_backends::postgres::Postgres;
+use meerkat_storage::subscription::Verb;
+use meerkat_storage::{
     AccountNumber, ColdChange, ColdFile, ColdPart, Draft, File, FileQuota, Files, Owner, RemoteJidHash, Role,
     RosterLimits, Store, Write,
 };
+use meerkat_tests::postgres::PostgresServer;
+use meerkat_tests::pubsub::furnished_node;
 use sqlx::postgres::PgConnection;
 use sqlx::{AssertSqlSafe, Connection};
 use xmpp_core::Jid;
@@ -195,9 +195,9 @@ async fn fill(store: &Postgres, juliet: AccountNumber, romeo: AccountNumber) {
     let parts = vec![ColdPart { owner: juliet, first: ids[0], last: ids[0], entries: 1 }];
     store.write(Write::Cold(ColdChange::Add { file, parts })).await.expect("writes");
     // Their words are taken in by whoever searches.
-    use server::storage::Archive;
+    use meerkat_storage::Archive;
     let filter =
-        server::storage::archive::Filter { text: Some("wherefore".to_owned()), ..Default::default() };
+        meerkat_storage::archive::Filter { text: Some("wherefore".to_owned()), ..Default::default() };
     assert_eq!(store.count_archived(juliet, &filter, 9).await, Ok(1));
 }
 

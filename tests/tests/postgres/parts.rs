@@ -4,14 +4,14 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use meerkat_tests::postgres::PostgresServer;
-use server::clock::Millis;
-use server::plugins::postgres::Postgres;
-use server::storage::archive::{End, Filter, Keep, Tended};
-use server::storage::{
+use meerkat_backends::postgres::Postgres;
+use meerkat_base::time::Millis;
+use meerkat_storage::archive::{End, Filter, Keep, Tended};
+use meerkat_storage::{
     AccountNumber, Archive, Draft, Job, Lease, Leases, MessageId, OfflineQueue, Owner, RemoteJidHash, Role,
     Store, StoreError, Verified,
 };
+use meerkat_tests::postgres::PostgresServer;
 use sqlx::postgres::PgConnection;
 use sqlx::{AssertSqlSafe, Connection};
 
@@ -131,7 +131,7 @@ async fn what_comes_without_a_month_is_saved_and_gets_one_later() {
     }
     assert_eq!(number(&url, "SELECT count(*) FROM message_rest").await, 20);
     let found =
-        server::plugins::postgres::tools::check(&crate::fixture::options(&url)).await.expect("checks");
+        meerkat_backends::postgres::tools::check(&crate::fixture::options(&url)).await.expect("checks");
     assert!(found.iter().any(|finding| finding.contains("month was not made")), "{found:?}");
     assert_eq!(archive(&store, romeo).await, ids);
 
@@ -165,7 +165,7 @@ async fn a_month_that_nobody_keeps_goes_and_what_waits_of_it_stays() {
     assert_eq!((names.len(), names[0].as_str()), (7, "kept"), "{names:?}");
     assert_eq!((archive(&store, romeo).await.len(), archive(&store, juliet).await.len()), (40, 20));
     let after = store.waiting(juliet, MessageId(0), 999).await.expect("reads");
-    let ids = |messages: &[server::storage::Saved]| messages.iter().map(|one| one.id).collect::<Vec<_>>();
+    let ids = |messages: &[meerkat_storage::Saved]| messages.iter().map(|one| one.id).collect::<Vec<_>>();
     assert_eq!(ids(&after), ids(&before));
     assert_eq!(after.iter().filter(|message| message.archived).count(), 20);
     let seen = store.verify_archives().await.expect("reads");
@@ -300,7 +300,7 @@ async fn messages_come_and_go_while_months_are_made_and_dropped() {
 #[tokio::test]
 async fn a_database_of_before_is_taken_over() {
     let url = PostgresServer::shared().database().await;
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../server/src/plugins/postgres/migrations");
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../server/backends/src/postgres/migrations");
     let mut sql =
         "CREATE TABLE meerkat_schema (one boolean PRIMARY KEY CHECK (one), version integer NOT NULL,
         changed timestamptz NOT NULL); INSERT INTO meerkat_schema VALUES (true, 2, now());"

@@ -1,7 +1,7 @@
 //! Passwords on a database that servers of two releases share.
 
+use meerkat_storage::{Store, Users, Write};
 use meerkat_tests::postgres::PostgresServer;
-use server::storage::{Store, Users, Write};
 use sqlx::Connection;
 use sqlx::postgres::PgConnection;
 use xmpp_core::sasl::{ScramHash, ScramSecret};

@@ -3,10 +3,10 @@
 
 use std::time::Duration;
 
+use meerkat_backends::postgres::Postgres;
+use meerkat_storage::archive::{End, Filter, RemoteJidHash};
+use meerkat_storage::{AccountNumber, Archive, MessageId, OfflineQueue, Store, Write};
 use meerkat_tests::postgres::PostgresServer;
-use server::plugins::postgres::Postgres;
-use server::storage::archive::{End, Filter, RemoteJidHash};
-use server::storage::{AccountNumber, Archive, MessageId, OfflineQueue, Store, Write};
 use sqlx::postgres::PgConnection;
 use sqlx::{AssertSqlSafe, Connection};
 

@@ -4,15 +4,15 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
-use meerkat_tests::postgres::{PostgresServer, ReplicatedPair};
-use meerkat_tests::pubsub::furnished_node;
-use server::plugins::postgres::examine::examine;
-use server::plugins::postgres::{Options, Postgres, tools};
-use server::storage::finding::{Finding, Level};
-use server::storage::{
+use meerkat_backends::postgres::diagnose::examine;
+use meerkat_backends::postgres::{Options, Postgres, tools};
+use meerkat_base::finding::{Finding, Level};
+use meerkat_storage::{
     AccountNumber, Crowded, Job, Leases, RoomStore, RosterVersion, Rosters, Store, StoreError, StoreObserver,
     Write, Written,
 };
+use meerkat_tests::postgres::{PostgresServer, ReplicatedPair};
+use meerkat_tests::pubsub::furnished_node;
 use tempfile::TempDir;
 
 use crate::fixture::{bare, create, eventually, options, save, waiting};

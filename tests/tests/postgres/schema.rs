@@ -3,12 +3,12 @@
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
+use meerkat_backends::postgres::{Postgres, pgsql};
+use meerkat_backends::sqlite;
+use meerkat_storage::{Finish, Store, StoreError, Upgrade, Users};
 use meerkat_tests::files::in_checkout;
 use meerkat_tests::postgres::PostgresServer;
 use meerkat_tests::released;
-use server::plugins::postgres::{Postgres, pgsql};
-use server::plugins::sqlite;
-use server::storage::{Finish, Store, StoreError, Upgrade, Users};
 use sqlx::postgres::PgConnection;
 use sqlx::sqlite::SqliteConnectOptions;
 use sqlx::{AssertSqlSafe, ConnectOptions, Connection};

@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
+use meerkat_backends::postgres::Options;
+use meerkat_backends::postgres::diagnose::examine;
+use meerkat_base::finding::Level;
 use meerkat_tests::postgres::PostgresServer;
-use server::plugins::postgres::Options;
-use server::plugins::postgres::examine::examine;
-use server::storage::finding::Level;
 
 /// What is said of a database that cannot be used.
 async fn said(url: &str) -> String {

@@ -3,9 +3,9 @@
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 
+use meerkat_backends::postgres::Postgres;
+use meerkat_storage::Users;
 use meerkat_tests::postgres::PostgresServer;
-use server::plugins::postgres::Postgres;
-use server::storage::Users;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::time::timeout;

@@ -2,9 +2,9 @@
 
 use std::time::{Duration, Instant};
 
+use meerkat_storage::{OfflineQueue, Store, StoreError};
 use meerkat_tests::postgres::PostgresServer;
 use meerkat_tests::proxy::{Fault, Route};
-use server::storage::{OfflineQueue, Store, StoreError};
 use sqlx::Connection;
 use sqlx::postgres::PgConnection;
 

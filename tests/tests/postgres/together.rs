@@ -4,13 +4,13 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use meerkat_tests::postgres::PostgresServer;
-use server::plugins::postgres::Postgres;
-use server::storage::subscription::Verb;
-use server::storage::{
+use meerkat_backends::postgres::Postgres;
+use meerkat_storage::subscription::Verb;
+use meerkat_storage::{
     AccountNumber, Draft, MessageId, OfflineQueue, Owner, RemoteJidHash, Role, RosterLimits, Rosters, Store,
     StoreError, Subscription, Write,
 };
+use meerkat_tests::postgres::PostgresServer;
 use sqlx::Connection;
 use sqlx::postgres::PgConnection;
 

@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
+use meerkat_backends::postgres::{Postgres, tools};
+use meerkat_storage::{Finish, SchemaStatus, Store, StoreError, Upgrade};
 use meerkat_tests::postgres::PostgresServer;
 use meerkat_tests::released;
-use server::plugins::postgres::{Postgres, tools};
-use server::storage::{Finish, SchemaStatus, Store, StoreError, Upgrade};
 use sqlx::postgres::PgConnection;
 use sqlx::{AssertSqlSafe, Connection};
 use tokio::task::JoinSet;

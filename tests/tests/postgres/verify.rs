@@ -1,7 +1,7 @@
 //! What `mam verify` finds in a database that somebody meddled with.
 
+use meerkat_storage::{Archive, Draft, Owner, RemoteJidHash, Role, Store, Verified, Write, Written};
 use meerkat_tests::postgres::PostgresServer;
-use server::storage::{Archive, Draft, Owner, RemoteJidHash, Role, Store, Verified, Write, Written};
 use sqlx::Connection;
 use sqlx::postgres::PgConnection;
 
@@ -74,7 +74,7 @@ async fn words_go_with_their_message() {
     let url = PostgresServer::prepared().await;
     let mut searchable = options(&url);
     searchable.full_text = true;
-    let store = server::plugins::postgres::Postgres::open(searchable).await.expect("opens");
+    let store = meerkat_backends::postgres::Postgres::open(searchable).await.expect("opens");
     let mut owners = Vec::new();
     for jid in ["romeo@example.com", "juliet@example.com"] {
         let write = Write::CreateAccount { jid: bare(jid), secrets: vec![], time: 1, roster_epoch: 7 };
@@ -86,7 +86,7 @@ async fn words_go_with_their_message() {
     store.save((0..20).map(draft).collect()).await.expect("saves");
     let mut connection = PgConnection::connect(&url).await.expect("it is there");
     let filter =
-        server::storage::archive::Filter { text: Some("wherefore".to_owned()), ..Default::default() };
+        meerkat_storage::archive::Filter { text: Some("wherefore".to_owned()), ..Default::default() };
     assert_eq!(store.count_archived(owners[0].account, &filter, 99).await, Ok(20));
     for (owner, left) in [(0, 20), (1, 10)] {
         let purge = Write::PurgeArchive { owner: owners[owner].account, before: 10, limit: 99 };

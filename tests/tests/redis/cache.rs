@@ -5,13 +5,13 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
+use meerkat_backends::redis::diagnose::examine;
+use meerkat_backends::redis::{Options, Redis};
+use meerkat_base::finding::Level;
+use meerkat_config::redis_url::RedisUrl;
+use meerkat_storage::cache::{Attempt, Cache, CacheError, FailureCounts, Failures, Identity, Look, Token};
+use meerkat_telemetry::metrics::Metrics;
 use meerkat_tests::redis::{Kind, RedisCluster, RedisServer};
-use server::config::redis_url::RedisUrl;
-use server::plugins::redis::examine::examine;
-use server::plugins::redis::{Options, Redis};
-use server::storage::cache::{Attempt, Cache, CacheError, FailureCounts, Failures, Identity, Look, Token};
-use server::storage::finding::Level;
-use server::telemetry::metrics::Metrics;
 
 const LIFETIME: Duration = Duration::from_secs(60);
 const EPOCH: Token = Token(1);

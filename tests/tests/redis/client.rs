@@ -4,9 +4,9 @@ use std::time::Duration;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;
+use meerkat_net::socket::memory::MemorySocket;
 use meerkat_tests::actor::Connection;
 use meerkat_tests::xml::{Heard, Node, STREAM};
-use server::streams::memory_socket::MemorySocket;
 
 const SASL: &str = "urn:ietf:params:xml:ns:xmpp-sasl";
 const BIND: &str = "urn:ietf:params:xml:ns:xmpp-bind";

@@ -4,11 +4,11 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use meerkat_config::{Config, Limit, MainStore, Secret, TlsMode};
+use meerkat_net::socket::memory::pair;
 use meerkat_tests::postgres::PostgresServer;
 use meerkat_tests::redis::RedisServer;
-use server::config::{Config, Limit, MainStore, Secret, TlsMode};
 use server::node::Node;
-use server::streams::memory_socket::pair;
 use tempfile::TempDir;
 use xmpp_core::BareJid;
 

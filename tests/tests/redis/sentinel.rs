@@ -3,15 +3,15 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use meerkat_backends::redis::diagnose::examine;
+use meerkat_backends::redis::{Options, Redis};
+use meerkat_base::finding::{Finding, Level};
+use meerkat_config::Secret;
+use meerkat_config::redis_url::RedisUrl;
+use meerkat_storage::cache::{Cache, Identity};
+use meerkat_telemetry::metrics::Metrics;
 use meerkat_tests::redis::sentinel::{PRIMARY, sentinel_url};
 use meerkat_tests::redis::{Kind, RedisServer};
-use server::config::Secret;
-use server::config::redis_url::RedisUrl;
-use server::plugins::redis::examine::examine;
-use server::plugins::redis::{Options, Redis};
-use server::storage::cache::{Cache, Identity};
-use server::storage::finding::{Finding, Level};
-use server::telemetry::metrics::Metrics;
 
 use crate::client::Client;
 use crate::fixture::Fixture;

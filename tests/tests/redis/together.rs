@@ -1,7 +1,7 @@
 //! Two servers on one database that share a Redis, when all is well.
 
+use meerkat_config::Limit;
 use meerkat_tests::redis::{Kind, RedisServer};
-use server::config::Limit;
 
 use crate::fixture::{Fixture, PASSWORD};
 
@@ -87,7 +87,7 @@ async fn accounts_appear_change_and_go_for_both_servers_and_leave_no_trace() {
         hers.request("set", &format!("<prefs xmlns='{mam}' default='never'><always/><never/></prefs>")).await;
         let peer = romeo.jid();
         let archived =
-            find(0, &juliet).await.expect("there is one").archives(&peer, server::config::Archiving::Always);
+            find(0, &juliet).await.expect("there is one").archives(&peer, meerkat_config::Archiving::Always);
         assert!(!archived);
         assert!(redis.everything().contains("juliet"), "nothing of her is there: {}", redis.everything());
         fixture.nodes[round % 2].directory.remove(&juliet).await.expect("removes");

@@ -1,6 +1,6 @@
 //! Accounts, their secrets, bans and last logout; what is shared.
 
-use server::storage::{Account, Secrets, StoreError, Write, Written};
+use meerkat_storage::{Account, Secrets, StoreError, Write, Written};
 use xmpp_core::sasl::{ScramHash, ScramSecret};
 
 use crate::fixture::{Fixture, bare, secret};

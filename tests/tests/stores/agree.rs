@@ -1,8 +1,8 @@
 //! Two stores that are told the same say the same: scenarios rely on the one in memory.
 
 use bytes::Bytes;
-use server::storage::subscription::Verb;
-use server::storage::{
+use meerkat_storage::subscription::Verb;
+use meerkat_storage::{
     AccountNumber, MessageId, RosterItem, RosterLimits, RosterVersion, StoreError, Subscription, Write,
     Written,
 };

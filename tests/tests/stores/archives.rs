@@ -1,8 +1,8 @@
 //! Archives: each question is asked of the store and of a plain list, and has the same answer.
 
-use server::clock::Millis;
-use server::storage::archive::{End, Filter, RemoteJidHash};
-use server::storage::{AccountNumber, Draft, MessageId, Owner, Role, Verified, Write, Written};
+use meerkat_base::time::Millis;
+use meerkat_storage::archive::{End, Filter, RemoteJidHash};
+use meerkat_storage::{AccountNumber, Draft, MessageId, Owner, Role, Verified, Write, Written};
 
 use crate::fixture::{Fixture, bare};
 

@@ -1,6 +1,6 @@
 //! Rows of uploaded files.
 
-use server::storage::{AccountNumber, File, FileQuota, StoreError, Usage, Write, Written};
+use meerkat_storage::{AccountNumber, File, FileQuota, StoreError, Usage, Write, Written};
 
 use crate::fixture::Fixture;
 

@@ -5,15 +5,15 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use meerkat_tests::postgres::PostgresServer;
-use meerkat_tests::released;
-use server::plugins::memory::Memory;
-use server::plugins::postgres::{self, Postgres};
-use server::plugins::sqlite::{self, Sqlite};
-use server::storage::outbox::{Bounds, Gate};
-use server::storage::{
+use meerkat_backends::postgres::{self, Postgres};
+use meerkat_backends::sqlite::{self, Sqlite};
+use meerkat_storage::memory::Memory;
+use meerkat_storage::outbox::{Bounds, Gate};
+use meerkat_storage::{
     AccountNumber, Draft, MessageId, Owner, RemoteJidHash, Role, Saved, Store, StoreError, Write, Written,
 };
+use meerkat_tests::postgres::PostgresServer;
+use meerkat_tests::released;
 use sqlx::postgres::PgConnection;
 use sqlx::sqlite::{SqliteConnectOptions, SqliteConnection};
 use sqlx::{AssertSqlSafe, ConnectOptions, Connection};

@@ -1,8 +1,8 @@
 //! Block lists, collections of an account, and values that belong to none.
 
 use bytes::Bytes;
-use server::storage::refusal::KEY_BYTES;
-use server::storage::{AccountNumber, StoreError, Write, Written};
+use meerkat_storage::refusal::KEY_BYTES;
+use meerkat_storage::{AccountNumber, StoreError, Write, Written};
 use xmpp_core::Jid;
 
 use crate::fixture::{Fixture, bare};

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use server::storage::{Job, Lease, StoreError, Write, Written};
+use meerkat_storage::{Job, Lease, StoreError, Write, Written};
 
 use crate::fixture::{Fixture, bare};
 

@@ -1,6 +1,6 @@
 //! Messages: saved in order, waiting until taken, gone with their last owner (delivery: waits-until-acknowledged).
 
-use server::storage::{AccountNumber, MessageId, Role, StoreError};
+use meerkat_storage::{AccountNumber, MessageId, Role, StoreError};
 
 use crate::fixture::{Fixture, bare, draft};
 

@@ -1,6 +1,6 @@
 //! Who begins the cluster, and which id a node has.
 
-use server::storage::NodeState;
+use meerkat_storage::NodeState;
 
 use crate::fixture::Fixture;
 

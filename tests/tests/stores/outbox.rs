@@ -1,8 +1,8 @@
 //! The outbox: what the event stream must not miss is there with the commit that made it, and goes when it was
 //! confirmed.
 
-use server::storage::outbox::{AccountChange, Bounds, Item, WhenFull};
-use server::storage::{
+use meerkat_storage::outbox::{AccountChange, Bounds, Item, WhenFull};
+use meerkat_storage::{
     Deleted, MessageId, OutboxPosition, OutboxRow, OutboxSize, Role, StoreError, Write, Written,
 };
 use xmpp_core::sasl::ScramHash;

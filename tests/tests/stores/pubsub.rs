@@ -1,10 +1,10 @@
 //! PubSub: every store does as the one in memory, and gives no sequence twice.
 
 use futures_util::future::join_all;
+use meerkat_storage::pubsub::*;
+use meerkat_storage::{RosterItem, StoreError, Subscription, Write, Written};
 use meerkat_tests::pubsub::{QUOTA, furnished_node};
 use rand::prelude::*;
-use server::storage::pubsub::*;
-use server::storage::{RosterItem, StoreError, Subscription, Write, Written};
 
 use crate::fixture::{Fixture, bare};
 

@@ -1,9 +1,9 @@
 //! Rooms: their items, their archives, and the fence that keeps a former owner node from writing.
 
 use bytes::Bytes;
-use server::storage::archive::{End, Filter};
-use server::storage::rooms::{AFFILIATION, LISTING, ROOM};
-use server::storage::{AccountNumber, Draft, Fence, ItemChange, Role, RoomWrite, StoreError, Write, Written};
+use meerkat_storage::archive::{End, Filter};
+use meerkat_storage::rooms::{AFFILIATION, LISTING, ROOM};
+use meerkat_storage::{AccountNumber, Draft, Fence, ItemChange, Role, RoomWrite, StoreError, Write, Written};
 
 use crate::fixture::{Fixture, bare, draft};
 

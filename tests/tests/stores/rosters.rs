@@ -1,8 +1,8 @@
 //! Roster items, versions and removals (RFC 6121 section 2).
 
 use bytes::Bytes;
-use server::storage::roster::REMEMBERED_REMOVALS;
-use server::storage::{
+use meerkat_storage::roster::REMEMBERED_REMOVALS;
+use meerkat_storage::{
     AccountNumber, RosterChange, RosterItem, RosterVersion, StoreError, Subscription, Write, Written,
 };
 

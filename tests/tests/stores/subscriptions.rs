@@ -1,8 +1,8 @@
 //! Subscriptions as a store keeps them; the tables themselves are tested where they stand.
 
 use bytes::Bytes;
-use server::storage::subscription::{Effect, Verb};
-use server::storage::{
+use meerkat_storage::subscription::{Effect, Verb};
+use meerkat_storage::{
     AccountNumber, RosterItem, RosterLimits, RosterVersion, StoreError, Subscription, Write, Written,
 };
 

@@ -1,8 +1,8 @@
 //! Archives searched by words (XEP-0431): what is found is what has them all, whichever store it is.
 
-use server::clock::Millis;
-use server::storage::archive::{End, Filter, RemoteJidHash};
-use server::storage::{AccountNumber, Draft, MessageId, Owner, Role, Write};
+use meerkat_base::time::Millis;
+use meerkat_storage::archive::{End, Filter, RemoteJidHash};
+use meerkat_storage::{AccountNumber, Draft, MessageId, Owner, Role, Write};
 
 use crate::fixture::Fixture;
 

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use server::storage::{Finish, SchemaStatus};
+use meerkat_storage::{Finish, SchemaStatus};
 
 use crate::fixture::{Fixture, bare};
 

@@ -1,6 +1,6 @@
 use std::time::Duration;
 
-use server::config::Limit;
+use meerkat_config::Limit;
 use tokio::io::AsyncReadExt;
 use tokio::net::TcpStream;
 

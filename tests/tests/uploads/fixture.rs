@@ -4,13 +4,13 @@ use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use server::clock::Clock;
-use server::config::{C2sListener, Config, HttpListener, HttpTls, S2sListener, Tables};
+use meerkat_base::time::Clock;
+use meerkat_config::{C2sListener, Config, HttpListener, HttpTls, S2sListener, Tables};
+use meerkat_services::uploads::{Slot, SlotRequest};
+use meerkat_storage::memory::Memory;
+use meerkat_storage::{AccountNumber, Store, Users, Write, Written};
+use meerkat_telemetry::metrics::Metrics;
 use server::node::{ClusterParts, Node};
-use server::plugins::memory::Memory;
-use server::storage::{AccountNumber, Store, Users, Write, Written};
-use server::telemetry::metrics::Metrics;
-use server::uploads::{Slot, SlotRequest};
 use tempfile::TempDir;
 use xmpp_core::BareJid;
 

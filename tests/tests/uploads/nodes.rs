@@ -1,7 +1,7 @@
 //! Several nodes on one store, and one node that has files in several places.
 
+use meerkat_config::{Config, UploadStore};
 use meerkat_tests::s3::S3Server;
-use server::config::{Config, UploadStore};
 
 use crate::fixture::Fixture;
 use crate::s3::in_bucket;

@@ -149,7 +149,7 @@ async fn a_store_that_is_away_is_said() {
     let fixture = Fixture::new().await;
     let get = fixture.uploaded("a.txt", None, b"hi").await;
     let slot = fixture.slot("b.txt", 2, None).await;
-    fixture.store.fail_writes(server::storage::StoreError::Unavailable("away".to_owned()));
+    fixture.store.fail_writes(meerkat_storage::StoreError::Unavailable("away".to_owned()));
     let answer = fixture.put(&slot.put, &[], b"hi").await;
     assert_eq!((answer.status, answer.header("retry-after")), (503, Some("10")));
     assert_eq!(fixture.get(&get, &[]).await.status, 200, "what is there can be read");

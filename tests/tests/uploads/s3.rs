@@ -2,9 +2,9 @@
 
 use std::process::Output;
 
+use meerkat_config::{Config, S3, S3Get, UploadStore};
+use meerkat_storage::{Files, Usage};
 use meerkat_tests::s3::S3Server;
-use server::config::{Config, S3, S3Get, UploadStore};
-use server::storage::{Files, Usage};
 use tokio::io::AsyncWriteExt;
 use tokio::net::TcpStream;
 use xmpp_core::BareJid;

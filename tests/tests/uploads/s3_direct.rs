@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
+use meerkat_config::{S3, S3Put};
+use meerkat_storage::{Files, Usage};
 use meerkat_tests::s3::S3Server;
-use server::config::{S3, S3Put};
-use server::storage::{Files, Usage};
 use tokio::io::AsyncWriteExt;
 use tokio::net::TcpStream;
 

@@ -2,12 +2,12 @@
 
 use std::time::{Duration, Instant, SystemTime};
 
+use meerkat_backends::s3::{self, Options};
+use meerkat_config::{S3, Secret};
+use meerkat_services::uploads::{SlotError, SlotRequest};
+use meerkat_storage::{Blobs, StoreError};
 use meerkat_tests::ports::free_port;
 use meerkat_tests::s3::S3Server;
-use server::config::{S3, Secret};
-use server::plugins::s3::{self, Options};
-use server::storage::{Blobs, StoreError};
-use server::uploads::{SlotError, SlotRequest};
 use tokio::io::AsyncWriteExt;
 
 use crate::client::pass;

@@ -5,9 +5,9 @@ use std::io::{BufRead, BufReader, Write};
 use std::net::{TcpListener, TcpStream};
 use std::sync::{Arc, Mutex};
 
-use server::config::{S3, S3Put, Secret};
-use server::plugins::s3::{self, Options};
-use server::storage::{BlobName, Blobs};
+use meerkat_backends::s3::{self, Options};
+use meerkat_config::{S3, S3Put, Secret};
+use meerkat_storage::{BlobName, Blobs};
 
 /// What a page holds at most; each second one is empty.
 const PAGE: usize = 3;

@@ -1,8 +1,8 @@
 //! Streams and domains for a person.
 
 use super::duration;
-use crate::admin::domain::DomainReport;
-use crate::admin::s2s::StreamReport;
+use crate::admin::commands::domain::DomainReport;
+use crate::admin::commands::s2s::StreamReport;
 
 /// One line.
 pub fn stream(report: StreamReport) -> String {

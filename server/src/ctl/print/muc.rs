@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::admin::muc::Listed;
+use crate::admin::commands::muc::Listed;
 
 pub fn line(Listed { jid, fields }: Listed) -> String {
     let word = |(name, value): (String, Value)| match value {

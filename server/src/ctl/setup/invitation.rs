@@ -9,8 +9,8 @@ use serde_json::Value;
 use super::Console;
 use super::server::Server;
 use crate::admin::Command;
-use crate::admin::account::{AccountCommand, User};
-use crate::admin::invite::InviteCommand;
+use crate::admin::commands::account::{AccountCommand, User};
+use crate::admin::commands::invite::InviteCommand;
 use crate::ctl::failure::Failure;
 use crate::setup::Plan;
 

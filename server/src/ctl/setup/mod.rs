@@ -11,13 +11,13 @@ use std::process::ExitCode;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
+use meerkat_services::acme::{OrderStatus, Phase};
 use serde_json::json;
 
 use super::failure::Failure;
 use super::json::{self, Path};
 use super::terminal::escape;
-use crate::acme::{OrderStatus, Phase};
-use crate::admin::protocol::{Code, Refusal};
+use crate::admin::socket::protocol::{Code, Refusal};
 use crate::setup::{self, Addresses, Network, Options, Plan, Record, SetupError};
 use server::Server;
 

@@ -10,17 +10,16 @@ use std::process::{Child, Command as Process, Stdio};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
+use meerkat_services::acme::OrderStatus;
 use serde::Deserialize;
 use serde_json::Value;
 
 use super::Console;
-use crate::acme::OrderStatus;
 use crate::admin::Command;
-use crate::admin::account::{AccountCommand, OfDomain};
-use crate::admin::certificate::{CertificateCommand, CertificateReport, Renew};
-use crate::admin::protocol::Line;
-use crate::admin::server::{ServerCommand, Status};
-use crate::config;
+use crate::admin::commands::account::{AccountCommand, OfDomain};
+use crate::admin::commands::certificate::{CertificateCommand, CertificateReport, Renew};
+use crate::admin::commands::server::{ServerCommand, Status};
+use crate::admin::socket::protocol::Line;
 use crate::ctl::connection::Connection;
 use crate::ctl::failure::Failure;
 use crate::ctl::lifecycle;
@@ -66,10 +65,10 @@ impl<'a> Server<'a> {
             let is_deleted = !Path::new(file).exists() && has_unit(options);
             return if is_deleted { PACKAGE_FILE.into() } else { file.into() };
         }
-        let (data, environment) = (options.place.data_option(), config::environment());
-        let file = config::config_file(options.place.config_option(), data, &environment);
+        let (data, environment) = (options.place.data_option(), meerkat_config::environment());
+        let file = meerkat_config::config_file(options.place.config_option(), data, &environment);
         let file = file.or_else(|| has_unit(options).then(|| PACKAGE_FILE.into()));
-        let file = file.unwrap_or_else(|| config::generated_config_file(data, &environment));
+        let file = file.unwrap_or_else(|| meerkat_config::generated_config_file(data, &environment));
         std::path::absolute(&file).unwrap_or(file)
     }
 

@@ -1,12 +1,12 @@
 //! Judges the certificate chain of a handshake, whether it came from a file or from ACME.
 
+use meerkat_config::Config;
+use meerkat_net::tls::{Distrust, Trust, ascii};
 use rustls::client::verify_server_name;
 use rustls::pki_types::{CertificateDer, ServerName};
 use rustls::server::ParsedCertificate;
 
 use super::Problem;
-use crate::config::Config;
-use crate::tls::{Distrust, Trust, ascii};
 
 /// The problem that a peer has with this chain when it connects to `name`.
 pub fn judge(

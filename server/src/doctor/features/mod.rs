@@ -14,12 +14,12 @@ use std::net::SocketAddr;
 use std::time::Duration;
 
 use futures_util::future::join_all;
+use meerkat_base::finding::{Finding, Level};
+use meerkat_config::{Config, Environment};
+use meerkat_net::tls::Trust;
 
 use super::Subject;
-use crate::config::{Config, Environment};
 use crate::node::Listening;
-use crate::storage::finding::{Finding, Level};
-use crate::tls::Trust;
 use names::Names;
 
 /// These three limits keep the checks within the time for which `meerkatctl doctor` waits.

@@ -3,12 +3,12 @@
 use std::net::IpAddr;
 
 use futures_util::future::join_all;
+use meerkat_config::Config;
+use meerkat_net::dns::{Dns, DnsError};
+use meerkat_net::tls::ascii;
 
 use super::Problem;
-use crate::config::Config;
-use crate::dns::{Dns, DnsError};
-use crate::doctor::talk::Peer;
-use crate::tls::ascii;
+use crate::doctor::probe_client::Peer;
 
 const MAX_TARGETS: usize = 3;
 const MAX_ADDRESSES_PER_FAMILY: usize = 3;

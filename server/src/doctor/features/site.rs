@@ -4,17 +4,17 @@ use std::io;
 use std::net::{IpAddr, SocketAddr, UdpSocket};
 
 use futures_util::future::join_all;
+use meerkat_config::{HttpTls, Uri};
+use meerkat_net::dns::is_public;
+use meerkat_net::tls::ascii;
+use meerkat_services::uploads::PublicUrl;
+use meerkat_transport::http::{NO_SCRIPTS, probe};
 
 use super::names::Endpoint;
 use super::{Context, Problem, certificate, errors};
-use crate::config::{HttpTls, Uri};
-use crate::dns::is_public;
 use crate::doctor::dns::{is_local_name, is_loopback_name};
 use crate::doctor::listeners::own;
-use crate::doctor::talk::{self, Chain, Peer, Response};
-use crate::http::{NO_SCRIPTS, probe};
-use crate::tls::ascii;
-use crate::uploads::PublicUrl;
+use crate::doctor::probe_client::{self, Chain, Peer, Response};
 
 pub struct Site<'a> {
     context: &'a Context<'a>,
@@ -160,7 +160,7 @@ impl<'a> Site<'a> {
     async fn attempt(&self, address: SocketAddr, path: &str) -> (SocketAddr, io::Result<Response>) {
         let (target, tls_name) =
             (format!("{}{path}", self.prefix), self.is_https.then_some(self.host.as_str()));
-        (address, Box::pin(talk::http_get(address, tls_name, &self.authority, &target)).await)
+        (address, Box::pin(probe_client::http_get(address, tls_name, &self.authority, &target)).await)
     }
 
     /// The problem with a response that is not this server's.
@@ -217,8 +217,9 @@ impl<'a> Site<'a> {
         let listeners = &self.context.running.as_ref()?.listening.http;
         let (address, _) =
             listeners.iter().find(|(address, tls)| address.port() == self.port && *tls == HttpTls::Direct)?;
-        let stream = talk::tls(talk::connect(own(*address)).await.ok()?, &self.host).await.ok()?;
-        Some(talk::chain(&stream))
+        let stream =
+            probe_client::tls(probe_client::connect(own(*address)).await.ok()?, &self.host).await.ok()?;
+        Some(probe_client::chain(&stream))
     }
 
     fn judge(&self, chain: &Chain) -> Option<Problem> {

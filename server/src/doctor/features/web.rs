@@ -1,10 +1,11 @@
 //! The checks `uploads`, `invitations` and `web client`.
 
+use meerkat_base::finding::Finding;
+use meerkat_config::Uri;
+use meerkat_transport::http::{probe, web_client_folder};
+
 use super::site::{Site, Visit};
 use super::{Context, Problem, findings};
-use crate::config::Uri;
-use crate::http::{probe, web_client_folder};
-use crate::storage::finding::Finding;
 
 const DISABLED: &str = "disabled";
 const NO_LISTENER: &str = "disabled: listen.http is empty";

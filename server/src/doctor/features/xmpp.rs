@@ -3,15 +3,15 @@
 use std::net::SocketAddr;
 
 use futures_util::future::join_all;
+use meerkat_base::finding::{Finding, Level};
+use meerkat_config::{MUC_LABEL, Network, PUBSUB_LABEL, S2sTls, TlsMode};
+use meerkat_net::tls::{Trust, ascii};
 
 use super::names::Endpoint;
 use super::{Context, Problem, certificate, errors, findings};
-use crate::config::{MUC_LABEL, Network, PUBSUB_LABEL, S2sTls, TlsMode};
 use crate::doctor::dns::is_local_name;
 use crate::doctor::listeners::own;
-use crate::doctor::talk::{self, Chain, Peer};
-use crate::storage::finding::{Finding, Level};
-use crate::tls::{Trust, ascii};
+use crate::doctor::probe_client::{self, Chain, Peer};
 
 pub async fn examine(context: &Context<'_>, domain: &str) -> Vec<Finding> {
     let modules = &context.config.modules;
@@ -126,7 +126,7 @@ async fn reach(
         for ip in &endpoint.addresses {
             let (address, is_direct_tls) = (SocketAddr::new(*ip, endpoint.port), endpoint.is_direct_tls);
             handshakes.push(async move {
-                (address, Box::pin(talk::xmpp_chain(address, peer, is_direct_tls, name)).await)
+                (address, Box::pin(probe_client::xmpp_chain(address, peer, is_direct_tls, name)).await)
             });
         }
     }
@@ -155,7 +155,7 @@ async fn reach(
 /// The chain that this node presents. The checks of the listeners report a failed handshake.
 async fn own_chain(context: &Context<'_>, peer: Peer, name: &str) -> Option<Chain> {
     let (address, is_direct_tls) = own_listener(context, peer)?;
-    talk::xmpp_chain(address, peer, is_direct_tls, name).await.ok()
+    probe_client::xmpp_chain(address, peer, is_direct_tls, name).await.ok()
 }
 
 /// The first listener with TLS that expects no PROXY header from this machine, and whether it uses direct TLS.

@@ -3,15 +3,14 @@
 use std::path::Path;
 
 use bytes::Bytes;
+use meerkat_base::time::Clock;
+use meerkat_storage::memory::Memory;
+use meerkat_storage::{Draft, Leases, Owner, Role, Store};
 use tempfile::TempDir;
 use xmpp_core::BareJid;
 
 use super::*;
-use crate::clock::Clock;
-use crate::config;
 use crate::node::ClusterParts;
-use crate::plugins::memory::Memory;
-use crate::storage::{Draft, Leases, Owner, Role, Store};
 
 const ACCOUNTS: usize = 300;
 
@@ -31,7 +30,8 @@ async fn slow_store() -> Arc<Memory> {
 }
 
 async fn node(store: &Arc<Memory>, directory: &TempDir) -> Arc<Node> {
-    let config = config::parse("modules.mam.retention_days = 1", Path::new("test"), &[]).expect("valid");
+    let config =
+        meerkat_config::parse("modules.mam.retention_days = 1", Path::new("test"), &[]).expect("valid");
     let (store, among) = (store.clone(), ClusterParts::nobody());
     Node::build(config, directory.path(), store, Clock::runtime(), Arc::default(), among)
         .await

@@ -5,14 +5,14 @@ use std::collections::HashMap;
 use std::path::Path;
 use std::sync::Arc;
 
-use server::plugins::postgres::{Options, Postgres};
-use server::storage::archive::{End, Filter};
-use server::storage::{Archive, Store, Users};
+use meerkat_backends::postgres::{Options, Postgres};
+use meerkat_storage::archive::{End, Filter};
+use meerkat_storage::{Archive, Store, Users};
+use meerkat_tests::client::PASSWORD;
 use xmpp_core::{BareJid, Stanza, ns};
 
 use crate::clients::{Book, numbered};
 use crate::nodes::Nodes;
-use meerkat_tests::client::PASSWORD;
 
 /// What came of it all.
 #[derive(Default)]

@@ -1,0 +1,116 @@
+//! The directory "http". Paths, fields and answers are those of MongooseIM's `ejabberd_auth_http`; by default the fields are
+//! posted, so that no password appears in a URL.
+
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+
+use bytes::Bytes;
+use hyper::{Request, header};
+use meerkat_config::{HttpAuthMethod, HttpDirectory};
+use meerkat_net::http_client::{FORM, HttpClient, HttpError, form};
+use meerkat_storage::authenticator::{Authenticator, Identified};
+use meerkat_storage::{StoreError, StoreFut};
+
+const CHECK_PASSWORD: &str = "check_password";
+const USER_EXISTS: &str = "user_exists";
+const NOT_FOUND_ADVICE: &str =
+    "check auth.http.url and auth.http.method; answer \"false\" for an unknown user";
+
+pub struct HttpAuth {
+    settings: HttpDirectory,
+    client: HttpClient,
+    has_logged_not_found: AtomicBool,
+}
+
+#[derive(PartialEq)]
+enum Reply {
+    Yes,
+    No,
+    /// Status 404: the user is unknown, or the URL is wrong.
+    NotFound,
+}
+
+impl HttpAuth {
+    pub fn new(settings: &HttpDirectory, patience: Duration) -> Result<HttpAuth, String> {
+        let client = HttpClient::new(settings.ca.as_deref(), patience)
+            .map_err(|error| format!("auth.http.ca: {error}"))?;
+        Ok(HttpAuth { settings: settings.clone(), client, has_logged_not_found: AtomicBool::new(false) })
+    }
+
+    async fn ask(&self, path: &str, fields: &[(&str, &str)]) -> Result<Reply, StoreError> {
+        let (base, fields) = (self.settings.url.as_ref().map_or("", |url| url.base()), form(fields));
+        let (mut request, body) = match self.settings.method {
+            HttpAuthMethod::Post => {
+                (Request::post(format!("{base}/{path}")).header(header::CONTENT_TYPE, FORM), fields)
+            }
+            HttpAuthMethod::Get => {
+                (Request::get(format!("{base}/{path}?{}", String::from_utf8_lossy(&fields))), Bytes::new())
+            }
+        };
+        if let Some(authorization) = &self.settings.authorization {
+            request = request.header(header::AUTHORIZATION, authorization.reveal());
+        }
+        let why = match self.client.send(request, body).await {
+            Ok(body) => match &*body.trim_ascii().to_ascii_lowercase() {
+                b"true" => return Ok(Reply::Yes),
+                b"false" => return Ok(Reply::No),
+                _ => "the answer is neither true nor false".to_owned(),
+            },
+            Err(error @ HttpError::Status(status)) => match status.as_u16() {
+                // Services report a wrong password this way. An outage would not count towards the limit on failed logins.
+                400 | 401 | 403 if path == CHECK_PASSWORD => return Ok(Reply::No),
+                401 | 403 => format!("{error}; check auth.http.authorization"),
+                404 => {
+                    if !self.has_logged_not_found.swap(true, Ordering::Relaxed) {
+                        tracing::warn!(
+                            path,
+                            advice = NOT_FOUND_ADVICE,
+                            "authentication backend returned 404"
+                        );
+                    }
+                    return Ok(Reply::NotFound);
+                }
+                405 => format!("{error}; check auth.http.method"),
+                _ => error.to_string(),
+            },
+            Err(error) => error.to_string(),
+        };
+        Err(unavailable(path, &why))
+    }
+}
+
+impl Authenticator for HttpAuth {
+    fn verify<'a>(
+        &'a self,
+        user: Option<&'a str>,
+        domain: &'a str,
+        secret: &'a str,
+    ) -> StoreFut<'a, Option<Identified>> {
+        Box::pin(async move {
+            let Some(user) = user else { return Ok(None) };
+            let reply =
+                self.ask(CHECK_PASSWORD, &[("user", user), ("server", domain), ("pass", secret)]).await?;
+            Ok(Identified::by_password(user, domain).filter(|_| reply == Reply::Yes))
+        })
+    }
+
+    fn exists<'a>(&'a self, user: &'a str, domain: &'a str) -> StoreFut<'a, Option<bool>> {
+        Box::pin(async move {
+            Ok(Some(self.ask(USER_EXISTS, &[("user", user), ("server", domain)]).await? == Reply::Yes))
+        })
+    }
+
+    fn is_withdrawn<'a>(&'a self, user: &'a str, domain: &'a str) -> StoreFut<'a, bool> {
+        Box::pin(async move {
+            match self.ask(USER_EXISTS, &[("user", user), ("server", domain)]).await? {
+                // A reverse proxy returns 404 during a deployment, which must not cost every device its token.
+                Reply::NotFound => Err(unavailable(USER_EXISTS, &format!("status 404; {NOT_FOUND_ADVICE}"))),
+                reply => Ok(reply == Reply::No),
+            }
+        })
+    }
+}
+
+fn unavailable(path: &str, why: &str) -> StoreError {
+    StoreError::Unavailable(format!("{path} of auth.http.url: {why}"))
+}

@@ -1,0 +1,138 @@
+//! The directory "jwt" (RFC 7519). The key fixes the algorithm, whatever a token says of itself (RFC 8725 section 3.1).
+
+mod token;
+
+use std::time::{Duration, SystemTime};
+
+use base64::Engine;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use bytes::Bytes;
+use hyper::Request;
+use jsonwebtoken::DecodingKey;
+use jsonwebtoken::jwk::{AlgorithmParameters, Jwk};
+use meerkat_config::JwtDirectory;
+use meerkat_net::http_client::HttpClient;
+use meerkat_storage::authenticator::{Authenticator, Identified};
+use meerkat_storage::{StoreError, StoreFut};
+use serde_json::Value;
+use tokio::sync::Mutex;
+use tokio::time::Instant;
+
+use token::{Rejection, Token, identifier};
+
+/// The keys are fetched anew after so long; for a key that is not among them, or after a failure, sooner.
+const FRESH: Duration = Duration::from_secs(600);
+const AGAIN: Duration = Duration::from_secs(5);
+
+pub struct Jwt {
+    settings: JwtDirectory,
+    client: HttpClient,
+    /// Held while they are fetched, so that many logins make one request.
+    keys: Mutex<Keys>,
+}
+
+#[derive(Default)]
+struct Keys {
+    known: Vec<Jwk>,
+    asked: Option<Instant>,
+    failure: Option<String>,
+}
+
+impl Jwt {
+    pub fn new(settings: &JwtDirectory, patience: Duration) -> Result<Jwt, String> {
+        let client = HttpClient::new(settings.ca.as_deref(), patience / 2)
+            .map_err(|error| format!("auth.jwt.ca: {error}"))?;
+        Ok(Jwt { settings: settings.clone(), client, keys: Mutex::default() })
+    }
+
+    /// The last keys serve while their service is away.
+    async fn public_keys(&self, token: &Token<'_>) -> Result<Vec<DecodingKey>, StoreError> {
+        let Some(url) = &self.settings.jwks_url else { return Ok(Vec::new()) };
+        let fits = |key: &&Jwk| {
+            (token.key_id.is_none() || key.common.key_id.is_none() || key.common.key_id == token.key_id)
+                && key
+                    .common
+                    .key_algorithm
+                    .is_none_or(|own| own.to_string().parse().ok() == Some(token.algorithm))
+                && !matches!(key.algorithm, AlgorithmParameters::OctetKey(_))
+        };
+        let mut keys = self.keys.lock().await;
+        let pause = if keys.known.iter().any(|key| fits(&key)) { FRESH } else { AGAIN };
+        if keys.asked.is_none_or(|asked| asked.elapsed() > pause) {
+            keys.failure = self.fetch(url.as_str()).await.map(|known| keys.known = known).err();
+            keys.asked = Some(Instant::now());
+        }
+        let found: Vec<_> =
+            keys.known.iter().filter(fits).filter_map(|key| DecodingKey::from_jwk(key).ok()).collect();
+        match &keys.failure {
+            Some(why) if found.is_empty() => {
+                Err(StoreError::Unavailable(format!("auth.jwt.jwks_url: {why}")))
+            }
+            _ => Ok(found),
+        }
+    }
+
+    /// Keys of unknown kinds are passed over (RFC 7517 section 5).
+    async fn fetch(&self, url: &str) -> Result<Vec<Jwk>, String> {
+        let body =
+            self.client.send(Request::get(url), Bytes::new()).await.map_err(|error| error.to_string())?;
+        let set: Value = serde_json::from_slice(&body).unwrap_or_default();
+        let keys = set["keys"].as_array().ok_or("the answer is no set of keys")?;
+        Ok(keys.iter().cloned().filter_map(parse_key).collect())
+    }
+
+    /// The shared secret verifies only HMAC signatures, and public keys only the others.
+    async fn keys_for(&self, token: &Token<'_>) -> Result<Vec<DecodingKey>, StoreError> {
+        if !token.is_symmetric() {
+            return self.public_keys(token).await;
+        }
+        Ok(self.settings.secret.iter().map(|own| DecodingKey::from_secret(own.reveal().as_bytes())).collect())
+    }
+}
+
+/// Accepts what providers publish in spite of RFC 7518: padded or standard base64, a numeric `kid`, and the leading zero that
+/// Java adds to a modulus (section 6.3.1.1).
+fn parse_key(mut key: Value) -> Option<Jwk> {
+    for (name, value) in key.as_object_mut()? {
+        match name.as_str() {
+            "kid" => *value = identifier(value).into(),
+            "n" | "e" | "x" | "y" => {
+                // The members of other key types may be present as null.
+                let Some(text) = value.as_str() else { continue };
+                let text = text.trim_end_matches('=').replace('+', "-").replace('/', "_");
+                let bytes = URL_SAFE_NO_PAD.decode(text).ok()?;
+                let number = bytes.strip_prefix(&[0]).filter(|_| name == "n").unwrap_or(&bytes);
+                *value = URL_SAFE_NO_PAD.encode(number).into();
+            }
+            _ => {}
+        }
+    }
+    serde_json::from_value(key).ok()
+}
+
+impl Authenticator for Jwt {
+    fn verify<'a>(
+        &'a self,
+        user: Option<&'a str>,
+        domain: &'a str,
+        secret: &'a str,
+    ) -> StoreFut<'a, Option<Identified>> {
+        Box::pin(async move {
+            let identified = match Token::parse(secret) {
+                Ok(token) => token
+                    .verify(&self.keys_for(&token).await?)
+                    .and_then(|claims| claims.identify(&self.settings, domain, SystemTime::now())),
+                Err(reason) => Err(reason),
+            };
+            let identified = identified.and_then(|identified| match user {
+                Some(_) if identified.account.local() != user => Err(Rejection::OtherUser),
+                _ => Ok(identified),
+            });
+            Ok(identified.inspect_err(|reason| tracing::info!(user, domain, %reason, "JWT rejected")).ok())
+        })
+    }
+
+    fn exists<'a>(&'a self, _: &'a str, _: &'a str) -> StoreFut<'a, Option<bool>> {
+        Box::pin(std::future::ready(Ok(None)))
+    }
+}

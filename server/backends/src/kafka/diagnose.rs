@@ -1,0 +1,150 @@
+//! Kafka examined for the operator: do the brokers answer, and are the topics there. What it may write is seen when it
+//! writes: an event of ours that says nothing has no place in anybody's topic.
+
+use std::ffi::CString;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use meerkat_base::finding::Finding;
+use meerkat_base::topic::Topic;
+use meerkat_storage::events::EventStream;
+use rdkafka::admin::{AdminClient, AdminOptions, OwnedResourceSpecifier, ResourceSpecifier};
+use rdkafka::bindings::rd_kafka_oauthbearer_set_token;
+use rdkafka::client::DefaultClientContext;
+use rdkafka::producer::Producer;
+
+use super::token::{PRINCIPAL, Token};
+use super::{Kafka, Options};
+
+const CHECK: &str = "kafka";
+const LIMIT: Duration = Duration::from_secs(5);
+/// One of several brokers that is away is trouble, and another one answers within this.
+const ENOUGH: Duration = Duration::from_secs(1);
+/// How many brokers must have an event before it counts as kept.
+const REPLICAS: &str = "min.insync.replicas";
+const STEP: Duration = Duration::from_millis(250);
+
+pub async fn examine(options: Options) -> Vec<Finding> {
+    let kafka = match Kafka::new(options) {
+        Ok(kafka) => Arc::new(kafka),
+        Err(why) => return vec![Finding::failed(CHECK, why, "correct [storage.kafka]")],
+    };
+    let findings = examine_brokers(&kafka).await;
+    // Dropping a producer joins its thread, which may be waiting for a token.
+    tokio::task::spawn_blocking(move || drop(kafka));
+    findings
+}
+
+async fn examine_brokers(kafka: &Arc<Kafka>) -> Vec<Finding> {
+    let brokers = &kafka.options.brokers;
+    let wanted: Vec<_> =
+        kafka.options.topics.iter().filter_map(|(topic, name)| Some((*topic, name.clone()?))).collect();
+    let (token, login) = match &kafka.state.tokens {
+        None => (None, String::new()),
+        Some(tokens) => match tokens.token().await {
+            Ok(token) => (Some(token), format!("; logged in with {}", tokens.origin())),
+            Err(error) => {
+                let advice =
+                    "check the source of the token, or correct [storage.kafka]; events wait in the outbox";
+                return vec![Finding::failed(CHECK, error.to_string(), advice)];
+            }
+        },
+    };
+    let (asked, begun) = (kafka.clone(), Instant::now());
+    // The driver's question holds its thread until it is answered.
+    let answer = tokio::task::spawn_blocking(move || {
+        loop {
+            let answer = asked.loose.client().fetch_metadata(None, STEP);
+            let waited = begun.elapsed();
+            // What is known to be wrong does not become right by waiting.
+            if answer.is_ok() || waited >= LIMIT || (waited >= ENOUGH && asked.status().trouble.is_some()) {
+                return answer;
+            }
+        }
+    });
+    let answer = answer.await;
+    let answer = match answer {
+        Ok(Ok(answer)) => answer,
+        Ok(Err(error)) => {
+            let why = kafka.status().trouble.or_else(|| kafka.state.describe(&error, &error.to_string()));
+            let why = why.unwrap_or_else(|| format!("{brokers} (storage.kafka.brokers): {error}"));
+            return vec![Finding::failed(
+                CHECK,
+                why,
+                "start Kafka, or correct [storage.kafka]; events wait in the outbox",
+            )];
+        }
+        Err(_) => return vec![Finding::failed(CHECK, "the examination did not end", "try again")],
+    };
+    let seen = format!(
+        "{brokers}: {} brokers, {} topics; answers in {:.1} ms{login}",
+        answer.brokers().len(),
+        answer.topics().len(),
+        begun.elapsed().as_secs_f64() * 1e3
+    );
+    let missing = wanted.iter().filter(|(_, name)| !answer.topics().iter().any(|topic| topic.name() == name));
+    let missing = missing.map(|(topic, name)| {
+        Finding::warning(
+            CHECK,
+            format!("the topic {name} is not there on {brokers}"),
+            format!(
+                "make it, unless the brokers make topics by themselves; or name another \
+                 (storage.kafka.topics.{})",
+                topic.word().replace('.', "_")
+            ),
+        )
+    });
+    let weak = weak(kafka, token, &wanted).await;
+    std::iter::once(Finding::ok(CHECK, seen)).chain(missing).chain(weak).collect()
+}
+
+/// Kept topics of which one broker's disk may have the only copy. Who may not ask is told nothing.
+async fn weak(kafka: &Kafka, token: Option<Token>, wanted: &[(Topic, String)]) -> Vec<Finding> {
+    let Ok(admin) = kafka.settings.create::<AdminClient<DefaultClientContext>>() else { return Vec::new() };
+    if token.is_some_and(|token| !set_token(&admin, &token)) {
+        return Vec::new();
+    }
+    let kept = wanted.iter().filter(|(topic, _)| topic.is_kept());
+    let topics: Vec<ResourceSpecifier<'_>> = kept.map(|(_, name)| ResourceSpecifier::Topic(name)).collect();
+    let options = AdminOptions::new().request_timeout(Some(LIMIT));
+    let Ok(answers) = admin.describe_configs(&topics, &options).await else { return Vec::new() };
+    let mut weak = Vec::new();
+    for topic in answers.into_iter().flatten() {
+        let replicas = topic.get(REPLICAS).and_then(|entry| entry.value.as_deref()?.parse::<u32>().ok());
+        if let (Some(replicas @ 0..2), OwnedResourceSpecifier::Topic(name)) = (replicas, &topic.specifier) {
+            weak.push(Finding::warning(
+                CHECK,
+                format!("the topic {name} counts an event as kept when {replicas} broker has it"),
+                format!("give it three replicas, and {REPLICAS}=2"),
+            ));
+        }
+    }
+    weak
+}
+
+/// Returns whether the driver accepts the token.
+fn set_token(admin: &AdminClient<DefaultClientContext>, token: &Token) -> bool {
+    let (Ok(value), Ok(principal)) = (CString::new(token.value.as_str()), CString::new(PRINCIPAL)) else {
+        return false;
+    };
+    let mut error = [0; 256];
+    // SAFETY: the client lives as long as `admin`. The function copies both strings, reads no extension, and writes at
+    // most `error.len()` bytes.
+    #[expect(
+        unsafe_code,
+        reason = "rdkafka's admin client never calls the token callback, and has no setter"
+    )]
+    let code = unsafe {
+        rd_kafka_oauthbearer_set_token(
+            admin.inner().native_ptr(),
+            value.as_ptr(),
+            token.expires_ms(),
+            principal.as_ptr(),
+            std::ptr::null_mut(),
+            0,
+            error.as_mut_ptr(),
+            error.len(),
+        )
+    };
+    code == rdkafka::types::RDKafkaRespErr::RD_KAFKA_RESP_ERR_NO_ERROR
+}

@@ -1,0 +1,185 @@
+//! Tokens for SASL OAUTHBEARER. librdkafka requests one at its start and after 80% of a token's lifetime, on the
+//! producer's polling thread. After a failure it keeps the old token and asks again ten seconds later.
+
+use std::fmt;
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, mpsc};
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
+
+use base64::Engine;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use meerkat_base::text_encoding;
+use meerkat_config::KafkaOauth;
+use rdkafka::client::OAuthToken;
+use tokio::runtime::Handle;
+use tokio::time::Instant;
+
+use super::oauth::Endpoint;
+
+/// The time limit for getting a token.
+pub const TOKEN_LIMIT: Duration = Duration::from_secs(4);
+/// A token file is read again within this time, because it may be replaced long before its token expires.
+const FILE_LIFETIME: Duration = Duration::from_secs(60);
+const FILE_MAX_BYTES: u64 = 64 << 10;
+/// Both producers ask at the same time, and share one failure.
+const FAILURE_LIFETIME: Duration = Duration::from_secs(1);
+/// librdkafka uses it in its own messages only: the broker reads the principal from the token.
+pub const PRINCIPAL: &str = "meerkat";
+
+#[derive(Debug, Clone)]
+pub enum TokenSource {
+    /// OAuth 2.0 client credentials.
+    Endpoint(Box<KafkaOauth>),
+    /// A file that another program keeps up to date.
+    File(PathBuf),
+    /// IAM access control of Amazon MSK. Without a region, that of the environment is used.
+    Msk { region: Option<String> },
+}
+
+#[derive(Clone)]
+pub struct Token {
+    pub value: String,
+    pub expires: SystemTime,
+}
+
+#[derive(Debug, Clone)]
+pub enum TokenError {
+    /// The token endpoint is unreachable, rejects the request, or returns no token.
+    Endpoint { url: String, why: String },
+    /// The token file is unreadable or empty, or its token has expired.
+    File { file: PathBuf, why: String },
+    /// The MSK token cannot be signed.
+    Msk(String),
+    /// The server is stopping, or the source hangs.
+    Unanswered,
+}
+
+/// The tokens of all producers.
+pub struct Tokens {
+    issuer: Issuer,
+    runtime: Handle,
+    /// The last result and the time until which it is reused. Held while a token is requested.
+    last: tokio::sync::Mutex<Option<(Result<Token, TokenError>, Instant)>>,
+}
+
+enum Issuer {
+    Endpoint(Box<Endpoint>),
+    File(PathBuf),
+    #[cfg(feature = "s3")]
+    Msk(super::msk::Signer),
+}
+
+impl Tokens {
+    /// Contacts nothing yet. It must be called within the runtime.
+    pub fn new(source: &TokenSource) -> Result<Arc<Tokens>, TokenError> {
+        let issuer = match source {
+            TokenSource::Endpoint(settings) => Issuer::Endpoint(Box::new(Endpoint::new(settings)?)),
+            TokenSource::File(file) => Issuer::File(file.clone()),
+            #[cfg(feature = "s3")]
+            TokenSource::Msk { region } => Issuer::Msk(super::msk::Signer::new(region.clone())?),
+            #[cfg(not(feature = "s3"))]
+            TokenSource::Msk { .. } => {
+                return Err(TokenError::Msk("this binary was built without the feature `s3`".to_owned()));
+            }
+        };
+        Ok(Arc::new(Tokens { issuer, runtime: Handle::current(), last: Default::default() }))
+    }
+
+    pub async fn token(&self) -> Result<Token, TokenError> {
+        let mut last = self.last.lock().await;
+        if let Some((result, _)) = last.as_ref().filter(|(_, until)| Instant::now() < *until) {
+            return result.clone();
+        }
+        let result = match &self.issuer {
+            Issuer::Endpoint(endpoint) => endpoint.token().await,
+            Issuer::File(file) => {
+                let file = file.clone();
+                let read = tokio::task::spawn_blocking(move || read_file(&file));
+                read.await.unwrap_or(Err(TokenError::Unanswered))
+            }
+            #[cfg(feature = "s3")]
+            Issuer::Msk(signer) => signer.token().await,
+        };
+        let reused = match &result {
+            Ok(token) => token.expires.duration_since(SystemTime::now()).unwrap_or_default() / 2,
+            Err(_) => FAILURE_LIFETIME,
+        };
+        *last = Some((result.clone(), Instant::now() + reused));
+        result
+    }
+
+    /// Blocks the calling thread, which is one of the driver's, for little more than [`TOKEN_LIMIT`] at most.
+    pub fn wait_for_token(self: &Arc<Self>) -> Result<OAuthToken, TokenError> {
+        let (tokens, (sender, receiver)) = (self.clone(), mpsc::sync_channel(1));
+        self.runtime.spawn(async move { _ = sender.send(tokens.token().await) });
+        let limit = TOKEN_LIMIT + Duration::from_millis(500);
+        let token = receiver.recv_timeout(limit).map_err(|_| TokenError::Unanswered)??;
+        Ok(OAuthToken {
+            lifetime_ms: token.expires_ms(),
+            token: token.value,
+            principal_name: PRINCIPAL.to_owned(),
+        })
+    }
+
+    /// The origin of the tokens, for the operator.
+    pub fn origin(&self) -> String {
+        match &self.issuer {
+            Issuer::Endpoint(endpoint) => format!("a token from {}", endpoint.url),
+            Issuer::File(file) => format!("the token in {}", file.display()),
+            #[cfg(feature = "s3")]
+            Issuer::Msk(signer) => signer.origin(),
+        }
+    }
+}
+
+impl Token {
+    /// In milliseconds since 1970.
+    pub fn expires_ms(&self) -> i64 {
+        self.expires.duration_since(UNIX_EPOCH).unwrap_or_default().as_millis() as i64
+    }
+}
+
+/// The `exp` claim, if the token is a JWT that has one (RFC 7519 section 4.1.4).
+pub fn jwt_expiry(token: &str) -> Option<SystemTime> {
+    let claims = URL_SAFE_NO_PAD.decode(token.split('.').nth(1)?).ok()?;
+    let claims: serde_json::Value = serde_json::from_slice(&claims).ok()?;
+    UNIX_EPOCH.checked_add(Duration::try_from_secs_f64(claims.get("exp")?.as_f64()?).ok()?)
+}
+
+/// RFC 6750 section 2.1 allows less, but some providers do not comply with it.
+pub fn is_token(text: &str) -> bool {
+    !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_graphic())
+}
+
+fn read_file(file: &Path) -> Result<Token, TokenError> {
+    let failed = |why: &str| TokenError::File { file: file.to_owned(), why: why.to_owned() };
+    let unreadable = |error: std::io::Error| failed(&format!("cannot be read: {error}"));
+    let metadata = std::fs::metadata(file).map_err(unreadable)?;
+    if !metadata.is_file() || metadata.len() > FILE_MAX_BYTES {
+        return Err(failed(&format!("is not a regular file of at most {FILE_MAX_BYTES} bytes")));
+    }
+    let value = text_encoding::one_value(file).map_err(unreadable)?.trim().to_owned();
+    if !is_token(&value) {
+        return Err(failed("must contain one token and nothing else"));
+    }
+    let now = SystemTime::now();
+    let expires = jwt_expiry(&value).map_or(now + FILE_LIFETIME, |expiry| expiry.min(now + FILE_LIFETIME));
+    if expires <= now { Err(failed("contains an expired token")) } else { Ok(Token { value, expires }) }
+}
+
+impl fmt::Display for TokenError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            TokenError::Endpoint { url, why } => {
+                write!(f, "no token from {url} (storage.kafka.oauth.token_url): {why}")
+            }
+            TokenError::File { file, why } => {
+                write!(f, "{} (storage.kafka.oauth.token_path) {why}", file.display())
+            }
+            TokenError::Msk(why) => write!(f, "no token for Amazon MSK (storage.kafka.sasl): {why}"),
+            TokenError::Unanswered => write!(f, "no token within {} s", TOKEN_LIMIT.as_secs()),
+        }
+    }
+}
+
+impl std::error::Error for TokenError {}

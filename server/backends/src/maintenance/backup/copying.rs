@@ -1,0 +1,261 @@
+//! Files and folders that are copied whole or not at all, and are on the disk when that is said.
+
+use std::fs::{self, DirBuilder, File, OpenOptions, Permissions, TryLockError};
+use std::io::{self, Read};
+use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, PermissionsExt, lchown};
+use std::path::{Path, PathBuf};
+
+use meerkat_config::permissions::{Denied, explain};
+
+use super::Files;
+use crate::sqlite::backup::SYNC_BYTES;
+use crate::sqlite::suffixed;
+
+#[derive(Debug)]
+pub enum CopyError {
+    /// Nothing is written over what is there.
+    Exists(PathBuf),
+    /// Another command is at it, or one was cut off.
+    Unfinished(PathBuf),
+    InUse(PathBuf),
+    File {
+        path: PathBuf,
+        error: io::Error,
+    },
+}
+
+/// How a file gets to its destination.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Transfer {
+    Copy,
+    /// As a hard link where the file system allows it, because one of the two names is temporary.
+    Link,
+}
+
+/// A working directory that is deleted when this is dropped. The next command cleans up after one that was killed.
+pub struct Scratch {
+    folder: Unfinished,
+    _lock: File,
+}
+
+impl Scratch {
+    pub fn create(path: &Path) -> Result<Scratch, CopyError> {
+        create_folder(path)?;
+        let lock = File::open(path).map_err(at(path))?;
+        match lock.try_lock() {
+            Err(TryLockError::WouldBlock) => return Err(CopyError::InUse(path.to_owned())),
+            // NFS cannot lock a directory. Two commands at once then fail on each other's files.
+            Ok(()) | Err(TryLockError::Error(_)) => {}
+        }
+        for left in entries(path)? {
+            let removed = if left.is_dir() { fs::remove_dir_all(&left) } else { fs::remove_file(&left) };
+            removed.map_err(at(&left))?;
+        }
+        Ok(Scratch { folder: Unfinished(path.to_owned()), _lock: lock })
+    }
+
+    pub fn path(&self) -> &Path {
+        self.folder.path()
+    }
+}
+
+/// A folder that has another name until it is whole. It goes with this, unless it is finished.
+pub struct Unfinished(PathBuf);
+
+impl Unfinished {
+    pub fn create(finished: &Path) -> Result<Unfinished, CopyError> {
+        if finished.symlink_metadata().is_ok() {
+            return Err(CopyError::Exists(finished.to_owned()));
+        }
+        finished.parent().map_or(Ok(()), create_folder)?;
+        let path = suffixed(finished, ".unfinished");
+        match DirBuilder::new().mode(0o700).create(&path) {
+            Ok(()) => Ok(Unfinished(path)),
+            Err(error) if error.kind() == io::ErrorKind::AlreadyExists => Err(CopyError::Unfinished(path)),
+            Err(error) => Err(CopyError::File { path, error }),
+        }
+    }
+
+    pub fn path(&self) -> &Path {
+        &self.0
+    }
+
+    pub fn finish(self, finished: &Path) -> Result<(), CopyError> {
+        sync_folders(&self.0)?;
+        rename(&self.0, finished)
+    }
+}
+
+impl Drop for Unfinished {
+    fn drop(&mut self) {
+        // Once it is finished there is none. What cannot be removed is named by who finds it.
+        let _ = fs::remove_dir_all(&self.0);
+    }
+}
+
+/// Returns the size, or `None` if neither file exists. An existing file of the right size is kept: blobs never change.
+pub fn copy_file(from: &Path, to: &Path, transfer: Transfer) -> Result<Option<u64>, CopyError> {
+    let copied = to.metadata().ok().map(|file| file.len());
+    let Some(mut source) = open(from)? else { return Ok(copied) };
+    let bytes = source.metadata().map_err(at(from))?.len();
+    if copied == Some(bytes) {
+        return Ok(copied);
+    }
+    // A command that was killed may have left part of it.
+    remove(to)?;
+    to.parent().map_or(Ok(()), create_folder)?;
+    if transfer == Transfer::Link && fs::hard_link(from, to).is_ok() {
+        return Ok(Some(bytes));
+    }
+    write_file(&mut source, to).map(Some)
+}
+
+/// `None` if the file does not exist.
+pub fn open(path: &Path) -> Result<Option<File>, CopyError> {
+    match File::open(path) {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
+        file => file.map(Some).map_err(at(path)),
+    }
+}
+
+/// Creates a file and its parents, and returns its size.
+pub fn write_file(source: &mut impl Read, to: &Path) -> Result<u64, CopyError> {
+    to.parent().map_or(Ok(()), create_folder)?;
+    let mut target = OpenOptions::new().write(true).create_new(true).mode(0o600).open(to).map_err(at(to))?;
+    let mut bytes = 0;
+    loop {
+        // All of a large file at once would keep a server's commits from the disk.
+        let copied = io::copy(&mut source.by_ref().take(SYNC_BYTES), &mut target).map_err(at(to))?;
+        target.sync_all().map_err(at(to))?;
+        bytes += copied;
+        if copied < SYNC_BYTES {
+            return Ok(bytes);
+        }
+    }
+}
+
+fn create_folder(folder: &Path) -> Result<(), CopyError> {
+    DirBuilder::new().recursive(true).mode(0o700).create(folder).map_err(at(folder))
+}
+
+/// Copies all files below a folder, if there is one.
+pub fn copy_folder(from: &Path, to: &Path, transfer: Transfer) -> Result<Files, CopyError> {
+    let mut copied = Files::default();
+    for file in files_below(from)? {
+        let below = file.strip_prefix(from).unwrap_or(&file);
+        copied.count(copy_file(&file, &to.join(below), transfer)?);
+    }
+    Ok(copied)
+}
+
+/// A file that another program has written: for nobody else's eyes, and on the disk. Gives its bytes.
+pub fn finish_file(path: &Path) -> Result<u64, CopyError> {
+    let file = File::open(path).map_err(at(path))?;
+    file.set_permissions(Permissions::from_mode(0o600)).map_err(at(path))?;
+    file.sync_all().map_err(at(path))?;
+    Ok(file.metadata().map_err(at(path))?.len())
+}
+
+/// Durable when this returns.
+pub fn rename(from: &Path, to: &Path) -> Result<(), CopyError> {
+    fs::rename(from, to).map_err(at(to))?;
+    let folder = to.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    File::open(folder).and_then(|folder| folder.sync_all()).map_err(at(folder))
+}
+
+/// A missing file is no error.
+pub fn remove(file: &Path) -> Result<(), CopyError> {
+    match fs::remove_file(file) {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
+        removed => removed.map_err(at(file)),
+    }
+}
+
+/// Removes what was copied before an error, which is what is told.
+pub fn clear(folder: &Path) {
+    let _ = fs::remove_dir_all(folder);
+}
+
+pub fn is_empty(folder: &Path) -> Result<bool, CopyError> {
+    entries(folder).map(|entries| entries.is_empty())
+}
+
+/// The names of files are durable once their folders are.
+pub fn sync_folders(folder: &Path) -> Result<(), CopyError> {
+    if !folder.is_dir() {
+        return Ok(());
+    }
+    for inner in entries(folder)?.iter().filter(|entry| entry.is_dir()) {
+        sync_folders(inner)?;
+    }
+    File::open(folder).and_then(|folder| folder.sync_all()).map_err(at(folder))
+}
+
+pub fn files_below(folder: &Path) -> Result<Vec<PathBuf>, CopyError> {
+    let mut files = Vec::new();
+    for entry in entries(folder)? {
+        if entry.is_dir() {
+            files.extend(files_below(&entry)?);
+        } else if entry.is_file() {
+            files.push(entry);
+        }
+    }
+    Ok(files)
+}
+
+/// What root puts back is for the user that the server runs as, whose the data folder is.
+pub fn give_to_owner_of(data_dir: &Path, path: &Path) -> Result<(), CopyError> {
+    // Only root may give files away. In Kubernetes the directory is root's, and the server writes it through its group.
+    if !rustix::process::geteuid().is_root() {
+        return Ok(());
+    }
+    let (Ok(made), Ok(owner)) = (path.symlink_metadata(), data_dir.metadata()) else { return Ok(()) };
+    if (made.uid(), made.gid()) != (owner.uid(), owner.gid()) {
+        lchown(path, Some(owner.uid()), Some(owner.gid())).map_err(at(path))?;
+    }
+    let inner = if made.is_dir() { entries(path)? } else { Vec::new() };
+    inner.iter().try_for_each(|path| give_to_owner_of(data_dir, path))
+}
+
+/// Nothing where there is no such folder.
+fn entries(folder: &Path) -> Result<Vec<PathBuf>, CopyError> {
+    let entries = match fs::read_dir(folder) {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Vec::new()),
+        entries => entries.map_err(at(folder))?,
+    };
+    entries.map(|entry| Ok(entry.map_err(at(folder))?.path())).collect()
+}
+
+pub fn at(path: &Path) -> impl Fn(io::Error) -> CopyError {
+    |error| CopyError::File { path: path.to_owned(), error }
+}
+
+fn is_denied(error: &io::Error) -> bool {
+    matches!(error.kind(), io::ErrorKind::PermissionDenied | io::ErrorKind::ReadOnlyFilesystem)
+}
+
+impl std::fmt::Display for CopyError {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self {
+            CopyError::Exists(path) => {
+                write!(f, "{} is there already, and is not written over: name another", path.display())
+            }
+            CopyError::Unfinished(path) => write!(
+                f,
+                "{} is being written by another command, or was left by one that was cut off: then delete it",
+                path.display()
+            ),
+            CopyError::InUse(path) => {
+                write!(
+                    f,
+                    "another backup or restore is using {}: try again when it has finished",
+                    path.display()
+                )
+            }
+            CopyError::File { path, error } if is_denied(error) => {
+                f.write_str(&explain(&format!("{}: {error}", path.display()), Denied::writing(path)))
+            }
+            CopyError::File { path, error } => write!(f, "{}: {error}", path.display()),
+        }
+    }
+}

@@ -1,0 +1,169 @@
+//! Restores a backup. Everything is checked in a staging directory before the data directory changes.
+
+use std::io::Read;
+use std::path::{Path, PathBuf};
+
+use meerkat_config::Config;
+
+use super::copying::{self, Scratch, Transfer, copy_folder, give_to_owner_of, is_empty, sync_folders};
+use super::{BackupError, COLD, Contents, CopyError, DATABASE, Files, TLS, UPLOADS, archive};
+use crate::sqlite::{self, backup as database, suffixed};
+use crate::{cold_folder, sqlite_options, uploads_folder};
+
+/// The suffixes of a database and its logs. The log of one database must never be left beside another.
+const DATABASE_FILES: [&str; 4] = ["", "-wal", "-journal", "-shm"];
+const REPLACED: &str = ".replaced";
+/// A restored database may contain revoked tokens, which the old key would make valid again.
+const TOKEN_KEY: &str = "fast.key";
+/// In the TLS directory. It decrypts private keys in the database, so it is replaced together with that.
+const SEAL_KEY: &str = "seal.key";
+
+pub enum Source<'a> {
+    Folder(&'a Path),
+    Archive(&'a mut dyn Read),
+}
+
+/// Where a server keeps the parts of a backup.
+struct Target<'a> {
+    data_dir: &'a Path,
+    database: PathBuf,
+    /// By the name in the backup.
+    folders: [(&'static str, PathBuf); 3],
+    replace: bool,
+}
+
+/// With `replace`, an existing database is renamed and existing files stay. Without it, existing data is an error.
+pub async fn restore(
+    config: &Config,
+    data_dir: &Path,
+    source: Source<'_>,
+    replace: bool,
+) -> Result<Contents, BackupError> {
+    let target = Target {
+        data_dir,
+        database: sqlite_options(config, data_dir).path,
+        folders: [
+            (UPLOADS, uploads_folder(config, data_dir)),
+            (COLD, cold_folder(config, data_dir)),
+            (TLS, data_dir.join(TLS)),
+        ],
+        replace,
+    };
+    if let Source::Folder(folder) = &source
+        && !folder.join(DATABASE).try_exists().map_err(copying::at(folder))?
+    {
+        return Err(BackupError::NoBackup(folder.to_path_buf()));
+    }
+    let lock_file = suffixed(&target.database, ".lock");
+    let had_lock_file = lock_file.exists();
+    let _lock = sqlite::lock_for_tool(&target.database)?;
+    give_to_owner_of(data_dir, &lock_file)?;
+    let restored = target.restore(source).await;
+    if restored.is_err() && !had_lock_file {
+        copying::remove(&lock_file)?;
+    }
+    restored
+}
+
+impl Target<'_> {
+    /// The database comes last: without it a server uses none of the other files.
+    async fn restore(&self, source: Source<'_>) -> Result<Contents, BackupError> {
+        let mut database_files = DATABASE_FILES.iter().map(|suffix| suffixed(&self.database, suffix));
+        if let Some(file) = database_files.find(|file| !self.replace && file.exists()) {
+            return Err(BackupError::HasData(file));
+        }
+        let staging = Scratch::create(&suffixed(&self.database, ".restored.unfinished"))?;
+        let (folder, transfer) = match source {
+            Source::Folder(folder) => (folder.to_owned(), Transfer::Copy),
+            Source::Archive(input) => {
+                let folder = staging.path().join("archive");
+                archive::extract(input, &folder)?;
+                if !folder.join(DATABASE).exists() {
+                    return Err(BackupError::NoBackup("the archive".into()));
+                }
+                (folder, Transfer::Link)
+            }
+        };
+        let folders = self.folders_to_fill(&folder)?;
+        let from = sqlite::Options::new(folder.join(DATABASE));
+        database::examine(&from).await?;
+        let copy = sqlite::Options::new(staging.path().join(DATABASE));
+        database::copy(&from, &copy.path).await?;
+        database::revive(&copy.path).await?;
+        let accounts = database::accounts(&copy).await?;
+        let bytes = copying::finish_file(&copy.path)?;
+        let [uploads, cold, tls] = self.copy_files(&folders, transfer).inspect_err(|_| {
+            let new = folders.iter().flatten().filter(|folder| folder.was_empty);
+            new.for_each(|folder| copying::clear(&folder.to));
+        })?;
+        give_to_owner_of(self.data_dir, &copy.path)?;
+        if self.replace {
+            self.set_database_aside()?;
+            self.replace_seal_key(&folder.join(TLS).join(SEAL_KEY))?;
+        }
+        copying::rename(&copy.path, &self.database)?;
+        Ok(Contents { accounts, bytes, uploads, cold, tls })
+    }
+
+    fn folders_to_fill(&self, backup: &Path) -> Result<[Option<Folder>; 3], BackupError> {
+        let mut folders = [None, None, None];
+        for (folder, (name, to)) in folders.iter_mut().zip(&self.folders) {
+            let from = backup.join(name);
+            if !from.exists() {
+                continue;
+            }
+            let was_empty = is_empty(to)?;
+            if !was_empty && !self.replace {
+                return Err(BackupError::HasData(to.clone()));
+            }
+            // Uploads and cold files never change, so they can be merged. A key and its certificate cannot.
+            if was_empty || *name != TLS {
+                *folder = Some(Folder { from, to: to.clone(), was_empty });
+            }
+        }
+        Ok(folders)
+    }
+
+    fn copy_files(&self, folders: &[Option<Folder>; 3], transfer: Transfer) -> Result<[Files; 3], CopyError> {
+        let mut copied = [Files::default(); 3];
+        for (files, folder) in copied.iter_mut().zip(folders) {
+            let Some(Folder { from, to, .. }) = folder else { continue };
+            *files = copy_folder(from, to, transfer)?;
+            sync_folders(to)?;
+            give_to_owner_of(self.data_dir, to)?;
+        }
+        Ok(copied)
+    }
+
+    fn replace_seal_key(&self, from: &Path) -> Result<(), CopyError> {
+        let to = self.data_dir.join(TLS).join(SEAL_KEY);
+        if !from.exists() || std::fs::read(from).ok() == std::fs::read(&to).ok() {
+            return Ok(());
+        }
+        if to.exists() {
+            copying::rename(&to, &suffixed(&to, REPLACED))?;
+        }
+        copying::copy_file(from, &to, Transfer::Copy)?;
+        sync_folders(&self.data_dir.join(TLS))?;
+        give_to_owner_of(self.data_dir, &to)
+    }
+
+    /// Keeps one generation, because a container has no shell with which to delete older ones.
+    fn set_database_aside(&self) -> Result<(), CopyError> {
+        let aside = suffixed(&self.database, REPLACED);
+        if self.database.exists() {
+            DATABASE_FILES.iter().try_for_each(|suffix| copying::remove(&suffixed(&aside, suffix)))?;
+        }
+        let files = DATABASE_FILES.map(|suffix| (suffixed(&self.database, suffix), suffixed(&aside, suffix)));
+        let key = self.data_dir.join(TOKEN_KEY);
+        let all = files.into_iter().chain([(key.clone(), suffixed(&key, REPLACED))]);
+        all.filter(|(from, _)| from.exists()).try_for_each(|(from, to)| copying::rename(&from, &to))
+    }
+}
+
+/// A directory of the backup, and its destination.
+struct Folder {
+    from: PathBuf,
+    to: PathBuf,
+    was_empty: bool,
+}

@@ -1,0 +1,336 @@
+//! Writes other than messages: each is a transaction of its own, and many go on at the same time, on this
+//! server and on others.
+//!
+//! Whoever changes what an account owns holds the account's row, so that the functions below it read
+//! and then write as if they were alone. Accounts are locked in the order of their numbers.
+
+mod accounts;
+mod cold;
+mod files;
+mod items;
+mod messages;
+mod rooms;
+mod roster;
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicI32, Ordering};
+use std::time::Duration;
+
+use meerkat_storage::{AccountNumber, Crowded, Doubt, Operation, StoreError, Write, Written};
+use parking_lot::Mutex;
+use sqlx::postgres::PgConnection;
+use sqlx::{Connection, Postgres, Transaction};
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use tokio::task::JoinSet;
+use tokio::time::{Instant, timeout_at};
+
+use super::connect::Opening;
+use super::failure::{Failure, Meaning, Named, meaning};
+use super::pool::{Pool, Taken};
+use super::primary::history::Commit;
+use super::{Options, in_doubt_commit, leases, outbox};
+use crate::sql::pubsub;
+
+/// A write is begun so often before it is given up: after a deadlock, or when its connection died.
+const ATTEMPTS: u32 = 5;
+/// How long one write may take: some are many statements.
+const STATEMENTS: u32 = 6;
+/// Writes are refused while this many are in doubt. Each holds backends outside the pool: one that waits for a synchronous
+/// standby outlives its connection.
+const IN_DOUBT: usize = 4;
+
+pub struct Changes(Arc<Inner>);
+
+struct Inner {
+    pool: Arc<Pool>,
+    options: Arc<Options>,
+    /// The last commit of each slot of the table `committed`: one slot for each write that may be under way.
+    slots: Mutex<Vec<Commit>>,
+    next_slot: AtomicI32,
+    waiting: Arc<Semaphore>,
+    /// One task for each write that is in doubt. They end with the store.
+    lookups: Mutex<JoinSet<()>>,
+}
+
+impl Changes {
+    pub fn new(pool: Arc<Pool>, boot: i64, options: Arc<Options>) -> Changes {
+        // Slot 0 is that of messages.
+        let slots = (1..=options.connections.max(1) as i32).map(|slot| Commit { boot, slot, number: 0 });
+        let next_slot = AtomicI32::new(options.connections.max(1) as i32 + 1);
+        let waiting = Arc::new(Semaphore::new(options.waiting_writes.clamp(1, Semaphore::MAX_PERMITS)));
+        let (slots, lookups) = (Mutex::new(slots.collect()), Mutex::default());
+        Changes(Arc::new(Inner { pool, slots, next_slot, waiting, lookups, options }))
+    }
+
+    /// Goes on to its end even when nobody waits for it any more.
+    pub async fn write(&self, write: Write) -> Result<Written, StoreError> {
+        let place = self.0.place()?;
+        let inner = self.0.clone();
+        let written = tokio::spawn(async move {
+            let _place = place;
+            inner.write(write).await
+        });
+        written.await.map_err(|_| StoreError::closed())?
+    }
+
+    /// Those under way, and those that wait for a connection.
+    pub fn waiting(&self) -> usize {
+        self.0.options.waiting_writes.saturating_sub(self.0.waiting.available_permits())
+    }
+}
+
+impl Inner {
+    fn place(&self) -> Result<OwnedSemaphorePermit, StoreError> {
+        self.waiting.clone().try_acquire_owned().map_err(|_| self.options.named.crowded(Crowded::Writes))
+    }
+
+    async fn write(&self, write: Write) -> Result<Written, StoreError> {
+        let (begun, told) = (Instant::now(), outbox::event(&write));
+        let outcome = self.try_write(write).await;
+        let (watch, took) = (&self.options.named.watch, begun.elapsed());
+        // A write that is refused because it contradicts the data is no failure of the database.
+        let well = matches!(outcome, Ok(_) | Err(StoreError::Conflict(_) | StoreError::Full(_)));
+        watch.operated(Operation::PostgresWrite, took, well);
+        if outcome.is_ok() {
+            watch.committed(1, took);
+        }
+        outbox::committed(&self.options, told, &outcome);
+        outcome
+    }
+
+    async fn try_write(&self, write: Write) -> Result<Written, StoreError> {
+        let (named, primary) = (&self.options.named, &self.pool.primary);
+        primary.check_writable().await.map_err(|error| named.counted(error))?;
+        let mut taken = self.pool.take().await.map_err(|error| named.counted(error))?;
+        if self.writes_in_doubt() >= IN_DOUBT {
+            self.pool.give_back(taken);
+            let place = &named.place;
+            let why = format!("{place} has not completed earlier commits: check its synchronous standbys");
+            return Err(named.counted(StoreError::Unavailable(why)));
+        }
+        // There are as many slots as connections, and a write that has a slot has a connection.
+        let slot = self.slots.lock().pop();
+        let Some(mut commit) = slot else { return Err(StoreError::closed()) };
+        let mut attempt = 1;
+        let (outcome, is_connection_good) = loop {
+            commit.number += 1;
+            let failed = match self.attempt(&mut taken, commit, write.clone()).await {
+                Ok(outcome) => break (outcome, true),
+                Err(failed) => failed,
+            };
+            if attempt == ATTEMPTS || !failed.again {
+                break (Err(named.counted(failed.error)), !failed.lost);
+            }
+            if failed.lost {
+                self.pool.forget_idle();
+                let reconnected = async {
+                    primary.check_writable().await?;
+                    primary.connect().await.map_err(Opening::error)
+                };
+                match reconnected.await {
+                    Ok(connection) => (taken.connection, taken.backend) = connection,
+                    Err(error) => break (Err(named.counted(error)), false),
+                }
+            }
+            tokio::time::sleep(Duration::from_millis(10) * attempt).await;
+            attempt += 1;
+        };
+        if let Err(StoreError::InDoubt(_)) = outcome {
+            // The next commit in its slot would overwrite the record that is still being looked up.
+            commit = Commit { slot: self.next_slot.fetch_add(1, Ordering::Relaxed), number: 0, ..commit };
+        }
+        self.slots.lock().push(commit);
+        if is_connection_good {
+            self.pool.give_back(taken);
+        }
+        outcome
+    }
+
+    fn writes_in_doubt(&self) -> usize {
+        let mut lookups = self.lookups.lock();
+        while lookups.try_join_next().is_some() {}
+        lookups.len()
+    }
+
+    /// One attempt: what was written, or why it was refused; an error when the attempt failed.
+    async fn attempt(
+        &self,
+        taken: &mut Taken,
+        commit: Commit,
+        write: Write,
+    ) -> Result<Result<Written, StoreError>, Failed> {
+        let failed = |error: &sqlx::Error| Failed {
+            lost: !meaning(error).keeps_connection(),
+            again: meaning(error) != Meaning::No,
+            error: self.options.named.error(error),
+        };
+        let (primary, backend, limit) = (&self.pool.primary, taken.backend, self.options.statement_limit);
+        let preparing = self.prepare(&mut taken.connection, commit, write);
+        let (written, transaction) = match primary.supervise(backend, limit * STATEMENTS, preparing).await {
+            Ok(Ok(prepared)) => prepared,
+            Ok(Err(refused)) => return Ok(Err(refused)),
+            // Nothing was committed: the server rolls back.
+            Err(error) => return Err(failed(&error)),
+        };
+        let sent = Instant::now();
+        let committed = primary.supervise(backend, limit, transaction.commit()).await;
+        let error = match committed.and_then(|()| primary.record_commit(backend, commit)) {
+            Ok(()) => return Ok(Ok(written)),
+            Err(error) if meaning(&error) == Meaning::Lost => error,
+            Err(error) => return Err(failed(&error)),
+        };
+        self.pool.forget_idle();
+        // The reply was lost (delivery: unanswered-commit).
+        match timeout_at(in_doubt_commit::deadline(sent), in_doubt_commit::settle(primary, commit)).await {
+            Ok(settled) => {
+                (taken.connection, taken.backend) = (settled.connection, settled.backend);
+                settled.first_id.map(|_| Ok(written)).ok_or(Failed { lost: false, ..failed(&error) })
+            }
+            Err(_) => {
+                self.options.named.watch.in_doubt();
+                tracing::error!(%error, "the outcome of a commit is unknown");
+                let (doubt, resolver) = Doubt::new(failed(&error).error.reason().to_owned(), Some(written));
+                self.lookups.lock().spawn(in_doubt_commit::resolve(primary.clone(), commit, resolver));
+                Err(Failed { lost: true, again: false, error: StoreError::InDoubt(doubt) })
+            }
+        }
+    }
+
+    async fn prepare<'c>(
+        &self,
+        connection: &'c mut PgConnection,
+        commit: Commit,
+        write: Write,
+    ) -> Result<Result<(Written, Transaction<'c, Postgres>), StoreError>, sqlx::Error> {
+        let mut transaction = connection.begin().await?;
+        let failure = match self.fill(&mut transaction, commit, write).await {
+            Ok(written) => return Ok(Ok((written, transaction))),
+            Err(failure) => failure,
+        };
+        // Now, and not with the connection's next statement: others wait for what it holds. Where the
+        // connection is dead the server does it.
+        let ended = transaction.rollback().await;
+        match failure {
+            Failure::Refused(error) => ended.map(|()| Err(error)),
+            Failure::Broken(error) => Err(error),
+        }
+    }
+
+    async fn fill(
+        &self,
+        connection: &mut PgConnection,
+        commit: Commit,
+        mut write: Write,
+    ) -> Result<Written, Failure> {
+        sqlx::query("SELECT meerkat_note($1, $2, $3, $4, NULL)")
+            .bind(commit.boot)
+            .bind(commit.slot)
+            .bind(&self.options.node)
+            .bind(commit.number)
+            .execute(&mut *connection)
+            .await?;
+        while let Write::Under { lease, write: inner } = write {
+            leases::check(connection, &lease).await?;
+            write = *inner;
+        }
+        let event = self.options.outbox.as_ref().and_then(|_| outbox::event(&write));
+        let written = apply(connection, &self.options.named, write).await?;
+        if let Some(event) = event {
+            outbox::put(connection, &event).await?;
+        }
+        Ok(written)
+    }
+}
+
+/// An attempt that came to nothing.
+struct Failed {
+    /// Its connection is of no use any more.
+    lost: bool,
+    /// Another attempt may succeed.
+    again: bool,
+    error: StoreError,
+}
+
+/// What is done under a lease comes without it, once that is checked.
+async fn apply(connection: &mut PgConnection, named: &Named, write: Write) -> Result<Written, Failure> {
+    match write {
+        Write::CreateAccount { jid, secrets, time, roster_epoch } => {
+            accounts::create(connection, jid, secrets, time, roster_epoch).await
+        }
+        Write::SetSecrets { jid, secrets } => {
+            let owner = accounts::lock_jid(connection, &jid).await?;
+            accounts::set_secrets(connection, owner, secrets).await
+        }
+        Write::SwapSecrets { jid, expected, secrets } => {
+            accounts::swap_secrets(connection, &jid, expected, secrets).await
+        }
+        Write::SetBan { jid, reason } => accounts::set_ban(connection, &jid, reason).await,
+        Write::RemoveAccount { jid } => accounts::remove(connection, named, jid).await,
+        Write::SetLastLogout { owner, time, status } => {
+            accounts::set_last_logout(connection, owner, time, status).await
+        }
+        Write::SetRosterItem { owner, contact, name, groups, limit } => {
+            roster::set(connection, named, owner, contact, (name, groups), limit).await
+        }
+        Write::PutRosterItem { owner, item, limit } => {
+            roster::put(connection, named, owner, item, limit).await
+        }
+        Write::RemoveRosterItem { owner, contact, contact_is_local } => {
+            roster::remove(connection, named, owner, (contact, contact_is_local)).await
+        }
+        Write::Subscribe { from, to, verb, from_is_local, to_is_local, stanza, limits } => {
+            let mut parties = roster::Parties::new(connection, named);
+            let mut pair = parties.pair((from, from_is_local), (to, to_is_local), limits).await?;
+            let effects = pair.send(verb, &stanza)?;
+            let written = pair.written(effects);
+            parties.write_back(pair).await?;
+            Ok(written)
+        }
+        Write::Block { owner, jids, limit } => items::block(connection, named, owner, jids, limit).await,
+        Write::Unblock { owner, jids } => items::unblock(connection, named, owner, jids).await,
+        Write::SetItem { owner, collection, key, value, limit_bytes } => {
+            items::set(connection, owner, (&collection, &key), &value, limit_bytes).await
+        }
+        Write::RemoveItem { owner, collection, key } => {
+            items::remove(connection, owner, (&collection, &key)).await
+        }
+        Write::SwapItem { owner, collection, key, expected, value, limit_bytes } => {
+            items::expect(connection, owner, (&collection, &key), expected.as_deref()).await?;
+            match value {
+                Some(value) => items::set(connection, owner, (&collection, &key), &value, limit_bytes).await,
+                None => items::remove(connection, owner, (&collection, &key)).await,
+            }
+        }
+        Write::SetSharedItem { collection, key, value, limit } => {
+            items::set_shared(connection, &collection, &key, &value, limit).await
+        }
+        Write::SwapSharedItem { collection, key, expected, value } => {
+            items::swap_shared(connection, &collection, &key, expected.as_deref(), &value).await
+        }
+        Write::PurgeArchive { owner, before, limit } => items::purge(connection, owner, before, limit).await,
+        Write::GrantFile { file, quota } => files::grant(connection, file, quota).await,
+        Write::StoreFile { name, blob, media_type } => {
+            files::store(connection, &name, &blob, media_type).await
+        }
+        Write::RemoveFile { name } => files::remove(connection, &name).await,
+        Write::ConfirmEvents { places } => outbox::confirm(connection, &places).await,
+        Write::DiscardEvents { bytes, before, limit } => {
+            outbox::discard(connection, bytes, before, limit).await
+        }
+        Write::Retract { id, tombstone, .. } => messages::replace(connection, id, &tombstone).await,
+        Write::Room(write) => rooms::apply(connection, named, write).await,
+        Write::Pubsub(write) => pubsub::apply(connection, write).await,
+        Write::Cold(change) => cold::apply(connection, change).await,
+        Write::Under { lease, .. } => Err(StoreError::lease_lost(lease.job.name()).into()),
+    }
+}
+
+/// Holds the account until the transaction's end. Refuses where it is gone.
+async fn lock(connection: &mut PgConnection, owner: AccountNumber) -> Result<(), Failure> {
+    let found: Option<i64> =
+        sqlx::query_scalar("SELECT number FROM account WHERE number = $1 FOR NO KEY UPDATE")
+            .bind(owner.0 as i64)
+            .fetch_optional(connection)
+            .await?;
+    found.map(|_| ()).ok_or(Failure::Refused(StoreError::no_owner(owner)))
+}

@@ -1,0 +1,259 @@
+//! Connections: how one is opened and set up, and how long a statement on it may take.
+
+use std::cmp::Reverse;
+use std::time::Duration;
+
+use futures_util::StreamExt;
+use futures_util::stream::FuturesUnordered;
+use meerkat_storage::{Operation, StoreError, watched};
+use rand::RngCore;
+use sqlx::postgres::PgConnection;
+use sqlx::{AssertSqlSafe, ConnectOptions, Connection};
+use tokio::time::{Instant, timeout, timeout_at};
+
+use super::Options;
+use super::failure::{Meaning, Named, meaning, postgres};
+
+/// The oldest supported version of PostgreSQL.
+const OLDEST: i32 = 13;
+/// The driver waits this much longer than the server for the end of a statement; then the connection is dead.
+pub const GRACE: Duration = Duration::from_secs(2);
+/// How long a connection that was idle may take to answer a ping.
+const ANSWERS: Duration = Duration::from_millis(500);
+/// Once one primary has answered, the other hosts have this long to show a newer timeline.
+const OTHER_HOSTS: Duration = Duration::from_secs(1);
+
+/// A connection that is set up, and what is at its other end.
+pub struct Session {
+    pub connection: PgConnection,
+    /// The index of its host in the URL.
+    pub host: usize,
+    /// The process id of its backend.
+    pub pid: i32,
+    /// `None`: a standby.
+    pub server: Option<Server>,
+    pub is_read_only: bool,
+}
+
+/// One run of a primary, from its start or promotion to its shutdown.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Server {
+    pub system: u64,
+    pub database: u32,
+    pub timeline: u32,
+    /// Microseconds since 1970.
+    started: i64,
+}
+
+/// Why a store was not opened.
+#[derive(Debug, Clone)]
+pub enum Opening {
+    /// The database is away, starting, or not yet the one that can be written: it may come.
+    Late(StoreError),
+    /// It is there, and takes no more connections now.
+    Busy(StoreError),
+    Never(StoreError),
+}
+
+impl Opening {
+    pub fn error(self) -> StoreError {
+        match self {
+            Opening::Late(error) | Opening::Busy(error) | Opening::Never(error) => error,
+        }
+    }
+
+    pub fn of(error: sqlx::Error, named: &Named) -> Opening {
+        let said = named.error(&error);
+        match postgres(&error) {
+            // Starting, stopping, or a replica.
+            Some(error) if matches!(error.code(), "57P01" | "57P02" | "57P03" | "25006") => {
+                Opening::Late(said)
+            }
+            // PgBouncer, of its own errors: as a rule the database behind it is on its way.
+            Some(error) if error.code() == "08P01" && !error.message().contains("unsupported startup") => {
+                Opening::Late(said)
+            }
+            // Full up.
+            Some(error) if error.code().starts_with("53") => Opening::Busy(said),
+            Some(_) => Opening::Never(said),
+            None if is_about_us(&error) => Opening::Never(said),
+            // A name, too: it is looked up later as a rule.
+            None => Opening::Late(said),
+        }
+    }
+}
+
+/// Is it the configuration or the certificate, which no waiting changes? (A failed handshake comes as an
+/// error of the socket.)
+fn is_about_us(error: &sqlx::Error) -> bool {
+    match error {
+        sqlx::Error::Configuration(_) | sqlx::Error::Tls(_) => true,
+        sqlx::Error::Io(error) => error.kind() == std::io::ErrorKind::InvalidData,
+        _ => false,
+    }
+}
+
+/// A connection to the writable primary, for a task that has no open store.
+pub async fn connect(options: &Options) -> Result<PgConnection, Opening> {
+    Ok(find_primaries(options).await?.swap_remove(0).connection)
+}
+
+/// Tries all hosts at once. Returns at least one writable primary: the highest timeline first, then in the URL's order.
+pub async fn find_primaries(options: &Options) -> Result<Vec<Session>, Opening> {
+    let mut attempts: FuturesUnordered<_> =
+        (0..options.hosts.len()).map(|host| open(options, host)).collect();
+    let (mut primaries, mut failures) = (Vec::new(), Vec::new());
+    let mut deadline = Instant::now() + options.connect_limit + GRACE;
+    while let Ok(Some(attempt)) = timeout_at(deadline, attempts.next()).await {
+        match attempt {
+            Ok(session) if session.server.is_none() || session.is_read_only => {
+                failures.push((2, Opening::Late(read_only(&options.named))));
+            }
+            Ok(session) => {
+                primaries.push(session);
+                deadline = deadline.min(Instant::now() + OTHER_HOSTS);
+            }
+            // A host that can never be right does not outweigh one that may be.
+            Err(failure) => failures.push((u8::from(!matches!(failure, Opening::Never(_))), failure)),
+        }
+    }
+    primaries.sort_by_key(|session| (Reverse(session.server.map(|server| server.timeline)), session.host));
+    if !primaries.is_empty() {
+        return Ok(primaries);
+    }
+    Err(match failures.into_iter().max_by_key(|(rank, _)| *rank) {
+        Some((_, failure)) => failure,
+        None => Opening::Late(no_answer(&options.named, options.connect_limit)),
+    })
+}
+
+/// Connects to one host, whatever its role.
+pub async fn open(options: &Options, host: usize) -> Result<Session, Opening> {
+    let (named, limit) = (&options.named, options.connect_limit);
+    let connecting = async {
+        let failed = |error| Opening::of(error, named);
+        let mut connection = options.hosts[host].connect().await.map_err(failed)?;
+        let (version, encoding, pid, is_read_only) =
+            set_up(&mut connection, options.statement_limit).await.map_err(failed)?;
+        check_supported(version, &encoding, named)?;
+        let server = Server::behind(&mut connection).await.map_err(failed)?;
+        Ok(Session { connection, host, pid, server, is_read_only })
+    };
+    let in_time = async {
+        timeout(limit, connecting).await.unwrap_or_else(|_| Err(Opening::Late(no_answer(named, limit))))
+    };
+    // The handshake's future is large, and rarely needed.
+    Box::pin(watched(&named.watch, Operation::PostgresConnect, in_time)).await
+}
+
+pub fn no_answer(named: &Named, limit: Duration) -> StoreError {
+    StoreError::Unavailable(format!("{} did not answer within {} s", named.place, limit.as_secs()))
+}
+
+pub fn read_only(named: &Named) -> StoreError {
+    StoreError::Unavailable(format!("{} is read-only: waiting for a writable primary", named.place))
+}
+
+/// Whatever the server's defaults are, a commit is durable when it is answered, a statement sees what was committed
+/// before it, and a session that hangs in a transaction or whose node is dead is ended within half a minute.
+///
+/// A statement is planned once, for any values and any number of rows, and by indexes: what is fast for a table that
+/// has just been created is not fast for one that has filled since, and planning for all partitions of all tables takes
+/// longer than the statements.
+///
+/// Returns the major version, the encoding, the backend's process id, and whether the session is read-only.
+async fn set_up(
+    connection: &mut PgConnection,
+    limit: Duration,
+) -> Result<(i32, String, i32, bool), sqlx::Error> {
+    let millis = limit.as_millis();
+    let settings = format!(
+        "SET statement_timeout = {millis}; SET idle_in_transaction_session_timeout = {millis};
+         SET tcp_keepalives_idle = 10; SET tcp_keepalives_interval = 5; SET tcp_keepalives_count = 4;
+         SET tcp_user_timeout = 30000;
+         SET default_transaction_isolation = 'read committed'; SET client_min_messages = 'warning';
+         SET plan_cache_mode = 'force_generic_plan'; SET enable_seqscan = off; SET jit = off;
+         SELECT set_config('synchronous_commit', 'on', false) WHERE current_setting('synchronous_commit') = 'off'"
+    );
+    sqlx::raw_sql(AssertSqlSafe(settings)).execute(&mut *connection).await?;
+    sqlx::query_as(
+        "SELECT current_setting('server_version_num')::int / 10000, current_setting('server_encoding'),
+             pg_backend_pid(), current_setting('transaction_read_only')::boolean",
+    )
+    .fetch_one(connection)
+    .await
+}
+
+fn check_supported(version: i32, encoding: &str, named: &Named) -> Result<(), Opening> {
+    let place = &named.place;
+    let wrong = if version < OLDEST {
+        format!("{place} is PostgreSQL {version}: it takes {OLDEST} or newer")
+    } else if encoding != "UTF8" {
+        format!("{place} has the encoding {encoding}: make one with ENCODING 'UTF8'")
+    } else {
+        return Ok(());
+    };
+    Err(Opening::Never(StoreError::Unavailable(wrong)))
+}
+
+impl Server {
+    /// `None`: the server is a standby.
+    pub async fn behind(connection: &mut PgConnection) -> Result<Option<Server>, sqlx::Error> {
+        const STARTED: &str =
+            "SELECT (extract(epoch FROM pg_postmaster_start_time()) * 1000000)::bigint, oid::bigint
+            FROM pg_database WHERE datname = current_database() AND NOT pg_is_in_recovery()";
+        const SYSTEM: &str = "SELECT system_identifier FROM pg_control_system()";
+        // The control file has the new timeline only after the first checkpoint; the name of the WAL file has it at once.
+        const TIMELINE: &str =
+            "SELECT ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::bigint";
+        let Some((started, database)) =
+            sqlx::query_as::<_, (i64, i64)>(STARTED).fetch_optional(&mut *connection).await?
+        else {
+            return Ok(None);
+        };
+        let system = optional_number(connection, SYSTEM).await? as u64;
+        let timeline = optional_number(connection, TIMELINE).await? as u32;
+        Ok(Some(Server { system, database: database as u32, timeline, started }))
+    }
+
+    /// As the table `lineage` records it.
+    pub fn name(&self) -> String {
+        format!("{}/{}/{}", self.system, self.timeline, self.started)
+    }
+}
+
+/// 0 if the server does not offer the function, as Amazon Aurora does not offer those of the WAL.
+async fn optional_number(connection: &mut PgConnection, sql: &'static str) -> Result<i64, sqlx::Error> {
+    // Not supported, not in the required state, not permitted, not defined.
+    let is_not_offered = |error: &sqlx::Error| {
+        meaning(error) == Meaning::No
+            && postgres(error)
+                .is_some_and(|error| matches!(error.code(), "0A000" | "55000" | "42501" | "42883"))
+    };
+    match sqlx::query_scalar(sql).fetch_one(connection).await {
+        Err(error) if is_not_offered(&error) => Ok(0),
+        number => number,
+    }
+}
+
+/// Does a connection that was silent for long still lead anywhere?
+pub async fn answers(connection: &mut PgConnection) -> bool {
+    timeout(ANSWERS, connection.ping()).await.is_ok_and(|answer| answer.is_ok())
+}
+
+/// The outcome of a statement: its result, an error, or no answer in time. After the latter the connection must not be
+/// used again.
+pub async fn within<T>(
+    limit: Duration,
+    statement: impl Future<Output = Result<T, sqlx::Error>>,
+) -> Result<T, sqlx::Error> {
+    match timeout(limit + GRACE, statement).await {
+        Ok(outcome) => outcome,
+        Err(_) => Err(sqlx::Error::Io(std::io::ErrorKind::TimedOut.into())),
+    }
+}
+
+/// A number for this start of this server, which no other start of any server has.
+pub fn new_boot() -> i64 {
+    (rand::rng().next_u64() >> 1) as i64
+}

@@ -1,0 +1,70 @@
+//! The outcome of a commit whose reply was lost (delivery: unanswered-commit).
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use meerkat_storage::StoreError;
+use meerkat_storage::in_doubt::{Outcome, Resolver};
+use sqlx::postgres::PgConnection;
+use tokio::time::{Instant, sleep, timeout};
+
+use super::connect::Opening;
+use super::primary::history::Commit;
+use super::primary::{Backend, Primary};
+
+/// A caller is told that the outcome is unknown this long after the commit was sent; but the lookup gets at least
+/// `SHORTEST_LOOKUP`, also after a commit that timed out.
+const DOUBT: Duration = Duration::from_secs(5);
+const SHORTEST_LOOKUP: Duration = Duration::from_secs(2);
+/// An in-doubt commit is looked up for at most this long.
+pub const LOOKUP_LIMIT: Duration = Duration::from_secs(24 * 60 * 60);
+const RETRY_EVERY: Duration = Duration::from_millis(100);
+
+pub struct Settled {
+    /// The commit's first message id, or 0 if it has none. `None`: it was not committed, and never will be.
+    pub first_id: Option<i64>,
+    pub connection: PgConnection,
+    pub backend: Backend,
+}
+
+/// When to report a commit that was sent at that time as in doubt.
+pub fn deadline(sent: Instant) -> Instant {
+    (sent + DOUBT).max(Instant::now() + SHORTEST_LOOKUP)
+}
+
+/// Tries until the database answers. The caller sets the limit.
+pub async fn settle(primary: &Primary, commit: Commit) -> Settled {
+    loop {
+        match try_to_settle(primary, commit).await {
+            Ok(settled) => return settled,
+            Err(error) => tracing::debug!(%error, "failed to look up the outcome of a commit"),
+        }
+        sleep(RETRY_EVERY).await;
+    }
+}
+
+/// Resolves the doubt about a write other than a save.
+pub async fn resolve(primary: Arc<Primary>, commit: Commit, resolver: Resolver) {
+    if let Ok(settled) = timeout(LOOKUP_LIMIT, settle(&primary, commit)).await {
+        tracing::info!(committed = settled.first_id.is_some(), "resolved an in-doubt commit");
+        resolver.resolve(settled.first_id.map_or(Outcome::Aborted, |_| Outcome::Committed(Vec::new())));
+    }
+}
+
+/// The lookup is a write itself, so that a commit that it finds has also reached the synchronous standbys.
+async fn try_to_settle(primary: &Primary, commit: Commit) -> Result<Settled, StoreError> {
+    let options = &primary.options;
+    primary.check_writable().await?;
+    let (mut connection, backend) = primary.connect().await.map_err(Opening::error)?;
+    let lookup = sqlx::query_as("SELECT done, first FROM meerkat_settle($1, $2, $3, $4)")
+        .bind(commit.boot)
+        .bind(commit.slot)
+        .bind(&options.node)
+        .bind(commit.number)
+        .fetch_one(&mut connection);
+    let found: Result<(bool, Option<i64>), _> =
+        primary.supervise(backend, options.statement_limit, lookup).await;
+    let recorded = found.and_then(|found| primary.record_commit(backend, commit).map(|()| found));
+    let (is_committed, first_id) = recorded.map_err(|error| options.named.error(&error))?;
+    Ok(Settled { first_id: is_committed.then(|| first_id.unwrap_or(0)), connection, backend })
+}

@@ -1,0 +1,280 @@
+//! Everything durable in a PostgreSQL database, for one server or for several that share it.
+//!
+//! One task saves messages (`writer`): it gathers what senders ask for and commits it in one statement,
+//! which takes the one lock over ids, so that they increase in commit order whoever commits. Other writes are
+//! a transaction each, on connections of a bounded pool; so are reads. Nothing that another server
+//! may have changed is answered from memory: `write_state` holds only what this one took and has not written yet,
+//! and counts that are hints.
+//!
+//! A commit whose answer was lost is looked up before anything else goes on (`settle`, `writer`). `primary` follows
+//! the database through failovers.
+
+mod apply;
+mod archive;
+mod batch;
+mod cold;
+mod connect;
+pub mod diagnose;
+mod failure;
+mod files;
+mod hosts;
+#[cfg(feature = "sqlite")]
+pub(crate) mod import;
+mod in_doubt_commit;
+mod leases;
+mod locks;
+mod maintenance;
+mod missed_partitions;
+mod nodes;
+mod options;
+mod outbox;
+mod partitions;
+mod pool;
+mod primary;
+mod pubsub;
+mod read;
+mod replication;
+mod rooms;
+mod rows;
+mod schema;
+mod spans;
+mod text;
+mod tls_files;
+pub mod tools;
+mod upgrade;
+mod verify;
+mod write_state;
+mod writer;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use meerkat_base::future::Fut;
+use meerkat_storage::*;
+use tokio::sync::mpsc::error::TrySendError;
+use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
+use tokio::time::Instant;
+
+use crate::sql::pubsub::SqlPubsub;
+use apply::Changes;
+use connect::Opening;
+use maintenance::Maintenance;
+pub use options::Options;
+use pool::Pool;
+use primary::{Primary, State, history};
+#[cfg(test)]
+pub use schema::STEPS;
+pub use schema::pgsql;
+use spans::Spans;
+use write_state::WriteState;
+use writer::{Job, Saving, Writer};
+
+/// How long a start waits at most between two attempts to reach its database.
+const RETRY_AT_MOST: Duration = Duration::from_secs(5);
+
+pub struct Postgres {
+    jobs: mpsc::Sender<Job>,
+    /// For the bytes of drafts on their way.
+    room: Arc<Semaphore>,
+    waiting_bytes: usize,
+    pool: Arc<Pool>,
+    pubsub: SqlPubsub<Arc<Pool>>,
+    changes: Changes,
+    /// Shared with the maintenance and with the writer.
+    write_state: Arc<WriteState>,
+    /// Tells the maintenance that something was taken.
+    due: Arc<Notify>,
+    spans: Spans,
+    /// Whether archives can be searched by words.
+    full_text: bool,
+}
+
+impl Postgres {
+    /// Opens the database, and adds to its schema what this version needs. Waits for a database that is late; an error
+    /// is one that waiting does not cure, as a sentence for the operator.
+    pub fn open(options: Options) -> StoreFut<'static, Postgres> {
+        Box::pin(Postgres::open_when_there(options))
+    }
+
+    async fn open_when_there(options: Options) -> Result<Postgres, StoreError> {
+        let mut pause = Duration::from_millis(200);
+        loop {
+            // It is large, and done once.
+            match Box::pin(Postgres::open_now(options.clone())).await {
+                Err(Opening::Late(error) | Opening::Busy(error)) => {
+                    tracing::warn!(%error, retry_in = ?pause, "The database is not there yet: waiting for it");
+                    tokio::time::sleep(pause).await;
+                    pause = (pause * 2).min(RETRY_AT_MOST);
+                }
+                Err(Opening::Never(error)) => return Err(error),
+                Ok(store) => return Ok(store),
+            }
+        }
+    }
+
+    async fn open_now(options: Options) -> Result<Postgres, Opening> {
+        let options = Arc::new(options);
+        let (primary, monitors) = open_primary(&options).await?;
+        let (mut connection, backend) = primary.connect().await?;
+        let pool = Arc::new(Pool::new(primary.clone()));
+        let write_state = Arc::new(WriteState::default());
+        let due = Arc::new(Notify::new());
+        let (sender, jobs) = mpsc::channel(options.waiting_writes.max(1));
+        let waiting_bytes = options.waiting_bytes.clamp(1, Semaphore::MAX_PERMITS);
+        let boot = connect::new_boot();
+        let registered = upgrade::register(&mut connection, boot).await;
+        registered.map_err(|error| Opening::of(error, &options.named))?;
+        let full_text = options.full_text;
+        let of_text = text::set_up(&mut connection, full_text).await;
+        of_text.map_err(|error| Opening::of(error, &options.named))?;
+        // It is tried again by the job; until then there is a part for what comes.
+        if let Err(error) = partitions::make_months(&pool).await {
+            tracing::warn!(%error, "the tables of the months to come are not made yet");
+        }
+        let spans = Spans::default();
+        spans.read(&pool).await;
+        let maintenance = Maintenance::start(pool.clone(), write_state.clone(), due.clone());
+        let writer = Writer::new(primary, boot, (connection, backend), jobs, write_state.clone());
+        tokio::spawn(writer.run(maintenance, monitors));
+        Ok(Postgres {
+            jobs: sender,
+            room: Arc::new(Semaphore::new(waiting_bytes)),
+            waiting_bytes,
+            changes: Changes::new(pool.clone(), boot, options),
+            pubsub: SqlPubsub(pool.clone()),
+            pool,
+            write_state,
+            due,
+            spans,
+            full_text,
+        })
+    }
+
+    async fn save_under(
+        &self,
+        fence: Option<Fence>,
+        drafts: Vec<Draft>,
+    ) -> Result<Vec<MessageId>, StoreError> {
+        if drafts.is_empty() && !self.jobs.is_closed() {
+            return Ok(Vec::new());
+        }
+        self.submit(drafts, fence, None).await.map(Option::unwrap_or_default)
+    }
+
+    /// Commits no message, but takes the same path and the same lock as a save.
+    async fn probe(&self) -> Result<(), StoreError> {
+        self.submit(Vec::new(), None, None).await.map(drop)
+    }
+
+    async fn submit(
+        &self,
+        drafts: Vec<Draft>,
+        fence: Option<Fence>,
+        deadline: Option<Instant>,
+    ) -> Result<Option<Vec<MessageId>>, StoreError> {
+        drafts.iter().try_for_each(Draft::check)?;
+        let room = self.room(&drafts)?;
+        let (answer, answered) = oneshot::channel();
+        self.hand_over(Job::Save(Saving { drafts, fence, deadline, answer, room }))?;
+        answered.await.map_err(|_| StoreError::closed())?
+    }
+
+    /// Refused when too much waits already: a database that is too slow must not fill the memory.
+    fn hand_over(&self, job: Job) -> Result<(), StoreError> {
+        self.jobs.try_send(job).map_err(|error| match error {
+            TrySendError::Full(_) => self.pool.named().crowded(Crowded::Writes),
+            TrySendError::Closed(_) => StoreError::closed(),
+        })
+    }
+
+    fn room(&self, drafts: &[Draft]) -> Result<OwnedSemaphorePermit, StoreError> {
+        let bytes: usize = drafts.iter().map(|draft| draft.stanza.len()).sum();
+        let bytes = u32::try_from(bytes.min(self.waiting_bytes)).unwrap_or(u32::MAX);
+        self.room.clone().try_acquire_many_owned(bytes).map_err(|_| self.pool.named().crowded(Crowded::Bytes))
+    }
+}
+
+/// Finds the primary, checks that it is the right database, and migrates its schema.
+async fn open_primary(options: &Arc<Options>) -> Result<(Arc<Primary>, primary::Monitors), Opening> {
+    let (named, state) = (&options.named, State::load(options).map_err(Opening::Never)?);
+    let mut session = history::find_acceptable(options, &state).await?.map_err(Opening::Late)?;
+    session.connection = schema::migrate(session.connection, named).await?;
+    schema::refuse_unfinished_copy(&mut session.connection, named).await?;
+    Primary::start(options.clone(), state, session).await
+}
+
+impl Store for Postgres {
+    fn pubsub(&self) -> &dyn PubsubStore {
+        &self.pubsub
+    }
+
+    fn write<'a>(&'a self, write: Write) -> StoreFut<'a, Written> {
+        Box::pin(async move {
+            let removed = match &write {
+                Write::RemoveAccount { jid } => self.account(jid).await?.map(|account| account.number),
+                _ => None,
+            };
+            let written = self.changes.write(write).await?;
+            if let Some(owner) = removed {
+                self.write_state.remove_owner(owner);
+            }
+            Ok(written)
+        })
+    }
+
+    fn save<'a>(&'a self, drafts: Vec<Draft>) -> StoreFut<'a, Vec<MessageId>> {
+        Box::pin(self.save_under(None, drafts))
+    }
+
+    fn save_before<'a>(
+        &'a self,
+        drafts: Vec<Draft>,
+        deadline: Instant,
+    ) -> StoreFut<'a, Option<Vec<MessageId>>> {
+        Box::pin(self.submit(drafts, None, Some(deadline)))
+    }
+
+    fn barrier<'a>(&'a self) -> StoreFut<'a, ()> {
+        Box::pin(async {
+            match self.probe().await {
+                // No node can save to a database that is full or read-only.
+                Err(StoreError::Full(_)) => Ok(()),
+                Err(_) if self.pool.primary.is_read_only() => Ok(()),
+                probed => probed,
+            }
+        })
+    }
+
+    fn health<'a>(&'a self) -> StoreFut<'a, ()> {
+        Box::pin(async {
+            let primary = &self.pool.primary;
+            primary.check_writable().await?;
+            tokio::select! {
+                biased;
+                error = primary.until_unresponsive() => Err(error),
+                probed = self.probe() => probed,
+            }
+        })
+    }
+
+    fn failover(&self) -> Option<&dyn Failover> {
+        Some(&*self.pool.primary)
+    }
+
+    fn catalogue(&self) -> Option<&dyn Catalogue> {
+        Some(self)
+    }
+
+    fn queued_writes(&self) -> usize {
+        self.jobs.max_capacity() - self.jobs.capacity() + self.changes.waiting()
+    }
+
+    fn close<'a>(&'a self) -> Fut<'a, ()> {
+        Box::pin(async {
+            let (done, closed) = oneshot::channel();
+            // Either fails only where it is closed already.
+            let _ = self.jobs.send(Job::Close { done }).await;
+            let _ = closed.await;
+        })
+    }
+}

@@ -1,0 +1,357 @@
+//! The primary that this node uses, through failovers and broken connections (docs/development/design/failover.md).
+//!
+//! One task for each host of the URL (`monitor`) keeps a connection to it and decides which host is the *target*. All
+//! other connections lead to the target, and belong to an *epoch*: when the epoch ends they are dropped, whatever they
+//! are doing. While there is no target, callers get an error at once.
+
+pub mod history;
+mod monitor;
+mod selection;
+mod stalls;
+mod state_file;
+
+use std::io;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
+
+use meerkat_base::future::Fut;
+use meerkat_storage::{Failover, Lineage, StoreError};
+use parking_lot::Mutex;
+use sqlx::postgres::PgConnection;
+use tokio::sync::{Notify, watch};
+use tokio::task::JoinSet;
+use tokio::time::{Instant, sleep, timeout};
+
+use super::Options;
+use super::connect::{self, Opening, Server, Session};
+use history::{Commit, LastCommits};
+use stalls::{STALL, Stalls};
+pub use state_file::State;
+
+/// How often a running statement checks whether its connection is still valid.
+const CHECK_EVERY: Duration = Duration::from_millis(250);
+/// Connections to the target that may fail in a row before it counts as unreachable. A few terminated backends do not make
+/// an outage.
+const ATTEMPTS: u32 = 8;
+
+pub struct Primary {
+    pub options: Arc<Options>,
+    status: watch::Sender<Status>,
+    /// Only changed while `commits` is locked, so that no commit is recorded for an epoch that has ended.
+    epoch: AtomicU64,
+    commits: Mutex<LastCommits>,
+    lineage: watch::Sender<Lineage>,
+    generation: watch::Sender<u64>,
+    /// The target's clock in milliseconds since 1970, and when it was queried.
+    clock: Mutex<(i64, Instant)>,
+    /// The host of the latest target.
+    last_host: Mutex<Option<usize>>,
+    /// Held by the monitor that changes the target. It has the reason why each host was last rejected.
+    selecting: tokio::sync::Mutex<Vec<Option<selection::Rejection>>>,
+    stalls: Stalls,
+    /// Has the monitors poll now.
+    poll_now: Notify,
+}
+
+#[derive(Clone, PartialEq)]
+struct Status {
+    target: TargetState,
+    /// The target has not answered its monitor for some time.
+    is_silent: bool,
+    /// The writer has been waiting for one commit for some time.
+    is_commit_overdue: bool,
+    /// The writer's last commit failed.
+    has_commit_failed: bool,
+    /// See [`Failover::set_contested`].
+    is_contested: bool,
+}
+
+#[derive(Clone, PartialEq)]
+enum TargetState {
+    Up(Target),
+    /// A new target is being checked, which takes a few statements.
+    Switching,
+    Down(StoreError),
+}
+
+#[derive(Clone, Copy, PartialEq)]
+struct Target {
+    host: usize,
+    server: Server,
+    is_read_only: bool,
+    epoch: u64,
+}
+
+/// The server's end of a connection to the target.
+#[derive(Debug, Clone, Copy)]
+pub struct Backend {
+    pid: i32,
+    epoch: u64,
+}
+
+/// The monitors, which end when this is dropped.
+pub type Monitors = JoinSet<()>;
+
+impl Primary {
+    /// `session` leads to a primary that has the current schema, and `state` is what this node knew before.
+    pub async fn start(
+        options: Arc<Options>,
+        state: State,
+        mut session: Session,
+    ) -> Result<(Arc<Primary>, Monitors), Opening> {
+        let status = Status {
+            target: TargetState::Switching,
+            is_silent: false,
+            is_commit_overdue: false,
+            has_commit_failed: false,
+            is_contested: false,
+        };
+        let primary = Arc::new(Primary {
+            status: watch::Sender::new(status),
+            epoch: AtomicU64::new(0),
+            commits: Mutex::new(state.commits),
+            lineage: watch::Sender::new(state.lineage),
+            generation: watch::Sender::new(state.lineage.generation),
+            clock: Mutex::new((0, Instant::now())),
+            last_host: Mutex::default(),
+            selecting: tokio::sync::Mutex::new(vec![None; options.hosts.len()]),
+            stalls: Stalls::default(),
+            poll_now: Notify::new(),
+            options,
+        });
+        primary.select_first(&mut session).await?;
+        let (first, mut session, mut monitors) = (session.host, Some(session), JoinSet::new());
+        for host in 0..primary.options.hosts.len() {
+            monitors.spawn(monitor::run(primary.clone(), host, session.take_if(|_| host == first)));
+        }
+        monitors.spawn(primary.clone().save_state_regularly());
+        Ok((primary, monitors))
+    }
+
+    /// A new connection to the target.
+    pub async fn connect(&self) -> Result<(PgConnection, Backend), Opening> {
+        let mut attempts = ATTEMPTS;
+        loop {
+            let (target, began) = (self.target().await.map_err(Opening::Late)?, Instant::now());
+            let failure = tokio::select! {
+                opened = connect::open(&self.options, target.host) => match opened {
+                    // One name may lead to another server by now.
+                    Ok(session) if session.server == Some(target.server) => {
+                        return Ok((session.connection, Backend { pid: session.pid, epoch: target.epoch }));
+                    }
+                    Ok(_) => Opening::Late(self.changed_primary()),
+                    Err(failure) => failure,
+                },
+                () = self.until_epoch_ends(target.epoch) => Opening::Late(self.changed_primary()),
+            };
+            self.poll_now.notify_waiters();
+            attempts -= 1;
+            // A connection that was terminated at once, or a failover that is over, deserves another attempt.
+            let may_succeed = began.elapsed() < Duration::from_secs(1) || self.epoch() != target.epoch;
+            if attempts == 0 || !may_succeed || !matches!(failure, Opening::Late(_)) {
+                return Err(failure);
+            }
+        }
+    }
+
+    /// Runs statements on a connection to the target. Fails as a lost connection does if they take longer than `limit`,
+    /// if the connection turns out to be half-open, or if its epoch ends.
+    pub async fn supervise<T>(
+        &self,
+        backend: Backend,
+        limit: Duration,
+        statements: impl Future<Output = Result<T, sqlx::Error>>,
+    ) -> Result<T, sqlx::Error> {
+        let watchdog = async {
+            let (began, mut report) = (Instant::now(), None);
+            loop {
+                sleep(CHECK_EVERY).await;
+                if !self.is_current(backend) {
+                    return epoch_ended();
+                }
+                if began.elapsed() > limit + connect::GRACE {
+                    return io::Error::from(io::ErrorKind::TimedOut).into();
+                }
+                if began.elapsed() > STALL {
+                    if report.get_or_insert_with(|| self.stalls.report(backend.pid)).is_broken() {
+                        return io::Error::new(io::ErrorKind::TimedOut, "the connection is half-open").into();
+                    }
+                    self.poll_now.notify_waiters();
+                }
+            }
+        };
+        tokio::select! {
+            biased;
+            outcome = statements => outcome,
+            error = watchdog => Err(error),
+        }
+    }
+
+    pub fn is_current(&self, backend: Backend) -> bool {
+        backend.epoch == self.epoch()
+    }
+
+    /// To be called before a commit is acknowledged. Fails as a lost connection does if the node has left that primary
+    /// meanwhile: the commit only counts if the new primary has it.
+    pub fn record_commit(&self, backend: Backend, commit: Commit) -> Result<(), sqlx::Error> {
+        let mut commits = self.commits.lock();
+        if !self.is_current(backend) {
+            return Err(epoch_ended());
+        }
+        commits.record(commit);
+        Ok(())
+    }
+
+    pub fn record_probe(&self, commit: Commit) {
+        self.commits.lock().record_probe(commit);
+    }
+
+    /// A connection was lost, and the target may be too.
+    pub fn report_lost_connection(&self) {
+        self.poll_now.notify_waiters();
+    }
+
+    /// Fails if there is no target, or if it is read-only or contested.
+    pub async fn check_writable(&self) -> Result<(), StoreError> {
+        if self.status.borrow().is_contested {
+            return Err(self.contested());
+        }
+        match self.target().await?.is_read_only {
+            true => Err(connect::read_only(&self.options.named)),
+            false => Ok(()),
+        }
+    }
+
+    pub fn is_read_only(&self) -> bool {
+        matches!(self.status.borrow().target, TargetState::Up(Target { is_read_only: true, .. }))
+    }
+
+    /// The target's time in milliseconds since 1970. The estimate is never too early.
+    pub fn database_time(&self) -> i64 {
+        let (time, queried) = *self.clock.lock();
+        time + queried.elapsed().as_millis() as i64
+    }
+
+    pub fn set_commit_overdue(&self, is_overdue: bool) {
+        self.update(|status| status.is_commit_overdue = is_overdue);
+    }
+
+    pub fn set_commit_failed(&self, has_failed: bool) {
+        self.update(|status| status.has_commit_failed = has_failed);
+    }
+
+    /// Resolves as soon as the target is silent or a commit is overdue.
+    pub async fn until_unresponsive(&self) -> StoreError {
+        let mut status = self.status.subscribe();
+        let status = status.wait_for(|status| status.is_silent || status.is_commit_overdue).await;
+        let place = &self.options.named.place;
+        StoreError::Unavailable(match status.is_ok_and(|status| status.is_silent) {
+            true => format!("{place} does not answer"),
+            false => {
+                format!("{place} does not complete a commit: check its locks and its synchronous standbys")
+            }
+        })
+    }
+
+    async fn target(&self) -> Result<Target, StoreError> {
+        if let TargetState::Up(target) = self.status.borrow().target {
+            return Ok(target);
+        }
+        let (mut status, limit) = (self.status.subscribe(), self.options.connect_limit);
+        let _ = timeout(limit, status.wait_for(|status| status.target != TargetState::Switching)).await;
+        match &self.status.borrow().target {
+            TargetState::Up(target) => Ok(*target),
+            TargetState::Down(error) => Err(error.clone()),
+            TargetState::Switching => Err(connect::no_answer(&self.options.named, limit)),
+        }
+    }
+
+    fn current_target(&self) -> Option<Target> {
+        if let TargetState::Up(target) = self.status.borrow().target { Some(target) } else { None }
+    }
+
+    fn epoch(&self) -> u64 {
+        self.epoch.load(Ordering::SeqCst)
+    }
+
+    /// Invalidates all connections to the target.
+    fn end_epoch(&self, next: TargetState) {
+        let _commits = self.commits.lock();
+        self.epoch.fetch_add(1, Ordering::SeqCst);
+        self.update(|status| (status.target, status.is_silent) = (next, false));
+    }
+
+    async fn until_epoch_ends(&self, epoch: u64) {
+        let _ = self.status.subscribe().wait_for(|_| self.epoch() != epoch).await;
+    }
+
+    fn update(&self, change: impl FnOnce(&mut Status)) {
+        self.status.send_if_modified(|status| {
+            let before = status.clone();
+            change(status);
+            *status != before
+        });
+    }
+
+    fn contested(&self) -> StoreError {
+        StoreError::Unavailable(format!(
+            "{} may be a copy: other nodes are still connected to its original. If this lasts, correct the URL and \
+             delete database.json in this node's data directory",
+            self.options.named.place
+        ))
+    }
+
+    fn changed_primary(&self) -> StoreError {
+        StoreError::Unavailable(format!("{} is failing over or restarting", self.options.named.place))
+    }
+}
+
+impl Failover for Primary {
+    fn lineage(&self) -> watch::Receiver<Lineage> {
+        self.lineage.subscribe()
+    }
+
+    fn require(&self, lineage: Lineage) {
+        self.lineage.send_if_modified(|known| {
+            if known.continues(&lineage).is_ok() {
+                return false;
+            }
+            *known = lineage;
+            // The monitors find the host that has this lineage, if this node can reach it.
+            if self.current_target().is_some() {
+                self.end_epoch(TargetState::Switching);
+            }
+            self.poll_now.notify_waiters();
+            true
+        });
+    }
+
+    fn is_connected(&self) -> bool {
+        self.current_target().is_some()
+    }
+
+    fn set_contested(&self, is_contested: bool) {
+        if is_contested && !self.status.borrow().is_contested {
+            tracing::warn!(error = %self.contested(), "refused a database host");
+        }
+        self.update(|status| status.is_contested = is_contested);
+    }
+
+    fn generation(&self) -> watch::Receiver<u64> {
+        self.generation.subscribe()
+    }
+
+    fn health_changed(&self) -> Fut<'static, ()> {
+        let mut status = self.status.subscribe();
+        Box::pin(async move {
+            if status.changed().await.is_err() {
+                std::future::pending().await
+            }
+        })
+    }
+}
+
+fn epoch_ended() -> sqlx::Error {
+    io::Error::new(io::ErrorKind::ConnectionAborted, "the primary is unreachable or was replaced").into()
+}

@@ -1,0 +1,137 @@
+//! The task that watches one host of the URL, over a connection of its own.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures_util::StreamExt;
+use futures_util::stream::FuturesUnordered;
+use tokio::time::{sleep, timeout};
+
+use super::selection::{Observation, Rejection};
+use super::{ATTEMPTS, Primary};
+use crate::postgres::connect::{self, Opening, Session};
+use crate::postgres::failure::{Meaning, meaning};
+
+/// How often a host is polled while there is a target, and while there is none. Requested polls keep the shorter pause.
+const POLL_EVERY: Duration = Duration::from_secs(1);
+const SEARCH_EVERY: Duration = Duration::from_millis(200);
+/// When a poll or an attempt to connect takes this long, another connection is tried beside it.
+const SILENCE: Duration = Duration::from_millis(750);
+/// When a poll of the target takes this long, the node is not ready.
+const UNRESPONSIVE: Duration = Duration::from_secs(2);
+
+/// The end of one poll.
+enum Polled {
+    Answered(Box<Session>, Result<Observation, sqlx::Error>),
+    /// The connection stayed silent while a new one got through.
+    Overtaken(Box<Session>),
+    Unreachable(Opening),
+}
+
+pub async fn run(primary: Arc<Primary>, host: usize, session: Option<Session>) {
+    let mut session = session.map(Box::new);
+    loop {
+        let mut requested = std::pin::pin!(primary.poll_now.notified());
+        requested.as_mut().enable();
+        session = check(&primary, host, session).await;
+        sleep(SEARCH_EVERY).await;
+        if primary.current_target().is_some() {
+            let _ = timeout(POLL_EVERY - SEARCH_EVERY, requested).await;
+        }
+    }
+}
+
+/// Polls the host and acts on the result. Returns the connection for the next time, if it is still good.
+async fn check(primary: &Primary, host: usize, mut session: Option<Box<Session>>) -> Option<Box<Session>> {
+    let mut failure = None;
+    for _ in 0..ATTEMPTS {
+        let polled = tokio::select! {
+            polled = poll(primary, host, session.take()) => polled,
+            never = flag_silence(primary, host) => never,
+        };
+        match polled {
+            Polled::Answered(mut session, Ok(observation)) => {
+                primary.set_silent(host, false);
+                // `ALTER DATABASE ... RESET default_transaction_read_only` only reaches new connections.
+                let is_reusable =
+                    !matches!(&observation, Observation::Primary(_, found, _) if found.is_read_only);
+                let selected = primary.select(&mut session, observation).await;
+                return (selected.is_ok() && is_reusable).then_some(session);
+            }
+            Polled::Answered(_, Err(error)) => {
+                let is_final = meaning(&error) != Meaning::Lost;
+                failure = Some(primary.options.named.error(&error));
+                if is_final {
+                    break;
+                }
+            }
+            Polled::Overtaken(new) => {
+                primary.drop_connections_to(host);
+                session = Some(new);
+            }
+            Polled::Unreachable(Opening::Late(error)) => {
+                failure = Some(error);
+                break;
+            }
+            // The host is up, and the connections that exist may well work.
+            Polled::Unreachable(Opening::Busy(_) | Opening::Never(_)) if primary.is_target(host) => {
+                return None;
+            }
+            Polled::Unreachable(other) => {
+                failure = Some(other.error());
+                break;
+            }
+        }
+    }
+    if let Some(error) = failure {
+        primary.reject(host, Rejection::Unreachable(error)).await;
+    }
+    session
+}
+
+async fn poll(primary: &Primary, host: usize, session: Option<Box<Session>>) -> Polled {
+    let mut session = match session {
+        Some(session) => session,
+        None => match connect_eagerly(primary, host).await {
+            Ok(session) => session,
+            Err(failure) => return Polled::Unreachable(failure),
+        },
+    };
+    // A slow server answers the poll before it completes a handshake; a dead path answers only the handshake.
+    let replacement = async {
+        sleep(SILENCE).await;
+        match connect_eagerly(primary, host).await {
+            Ok(new) => Polled::Overtaken(new),
+            Err(failure @ Opening::Late(_)) => Polled::Unreachable(failure),
+            Err(Opening::Busy(_) | Opening::Never(_)) => std::future::pending().await,
+        }
+    };
+    let observed = tokio::select! {
+        biased;
+        observed = connect::within(primary.options.statement_limit, primary.observe(&mut session)) => observed,
+        replaced = replacement => return replaced,
+    };
+    Polled::Answered(session, observed)
+}
+
+/// Starts attempts at intervals and returns the first result: packets to a silent host get no reply, while its name or
+/// address may lead to a new primary at any moment.
+async fn connect_eagerly(primary: &Primary, host: usize) -> Result<Box<Session>, Opening> {
+    let mut attempts = FuturesUnordered::new();
+    let mut retries = if primary.is_target(host) { ATTEMPTS - 1 } else { 1 };
+    loop {
+        attempts.push(connect::open(&primary.options, host));
+        match timeout(SILENCE, attempts.next()).await {
+            // A backend may be terminated during its handshake.
+            Ok(Some(Err(Opening::Late(_)))) if attempts.is_empty() && retries > 0 => retries -= 1,
+            Ok(Some(opened)) => return opened.map(Box::new),
+            Ok(None) | Err(_) => {}
+        }
+    }
+}
+
+async fn flag_silence(primary: &Primary, host: usize) -> Polled {
+    sleep(UNRESPONSIVE).await;
+    primary.set_silent(host, true);
+    std::future::pending().await
+}

@@ -1,0 +1,222 @@
+//! Which host becomes the target, given what the monitors observe (delivery: one-database).
+
+use meerkat_storage::{Lineage, Mismatch, StoreError};
+use tokio::time::Instant;
+
+use super::history::{self, Inspection, LastCommits};
+use super::{Primary, Target, TargetState};
+use crate::postgres::connect::{self, Opening, Server, Session};
+use crate::postgres::failure::{Meaning, meaning};
+
+/// The result of one poll.
+pub enum Observation {
+    Standby,
+    /// With the time at which the poll was sent.
+    Primary(Server, Inspection, Instant),
+}
+
+/// Why a host is not the target. The later variant tells an operator more.
+#[derive(Clone, PartialEq)]
+pub enum Rejection {
+    Unreachable(StoreError),
+    Standby,
+    Refused(Mismatch),
+}
+
+impl Primary {
+    pub(super) async fn observe(&self, session: &mut Session) -> Result<Observation, sqlx::Error> {
+        // A standby keeps its connections through a promotion; a primary cannot become a standby without a restart.
+        if session.server.is_none() {
+            session.server = Server::behind(&mut session.connection).await?;
+        }
+        let Some(server) = session.server else { return Ok(Observation::Standby) };
+        if self.current_target().is_some_and(|target| (target.host, target.server) == (session.host, server))
+        {
+            match self.stalls.resolve(&mut session.connection).await {
+                Err(error) if meaning(&error) == Meaning::No => {
+                    tracing::warn!(%error, "failed to check for stalled database backends");
+                }
+                resolved => resolved?,
+            }
+        }
+        let (commits, sent) = (*self.commits.lock(), Instant::now());
+        let found = history::inspect(&mut session.connection, server, commits).await?;
+        Ok(Observation::Primary(server, found, sent))
+    }
+
+    /// Makes the store's first connection its target.
+    pub(super) async fn select_first(&self, session: &mut Session) -> Result<(), Opening> {
+        let failed = |error| Opening::of(error, &self.options.named);
+        let observed = connect::within(self.options.statement_limit, self.observe(session)).await;
+        self.select(session, observed.map_err(failed)?).await.map_err(failed)?;
+        let rejection = self.selecting.lock().await[session.host].clone();
+        rejection.map_or(Ok(()), |rejection| Err(Opening::Late(self.error_of(session.host, &rejection))))
+    }
+
+    /// Keeps, takes or leaves the observed host as the target. After an error its connection is unusable.
+    pub(super) async fn select(
+        &self,
+        session: &mut Session,
+        observed: Observation,
+    ) -> Result<(), sqlx::Error> {
+        let host = session.host;
+        let mut rejections = self.selecting.lock().await;
+        let Observation::Primary(server, found, sent) = observed else {
+            self.record_rejection(&mut rejections, host, Rejection::Standby);
+            return Ok(());
+        };
+        let known = *self.lineage.borrow();
+        if let Err(mismatch) = found.continues(&known, self.was_last_target(host)) {
+            self.record_rejection(&mut rejections, host, Rejection::Refused(mismatch));
+            return Ok(());
+        }
+        rejections[host] = None;
+        let is_newer = (found.lineage.accepted, found.lineage.timeline) > (known.accepted, known.timeline)
+            || (found.is_adopted && found.lineage.generation > known.generation);
+        let stays = match self.current_target() {
+            Some(target) if target.host == host => {
+                *self.clock.lock() = (found.time, sent);
+                let needs_adoption = !found.is_read_only && (!found.is_adopted || found.has_lost_commits);
+                (target.server, target.is_read_only) == (server, found.is_read_only) && !needs_adoption
+            }
+            Some(target) => !target.is_read_only || found.is_read_only,
+            None => false,
+        };
+        if stays && !is_newer {
+            return Ok(());
+        }
+        self.end_epoch(TargetState::Switching);
+        match connect::within(self.options.connect_limit, self.switch_to(session, server)).await {
+            Ok(Ok(())) => Ok(()),
+            Ok(Err(mismatch)) => {
+                self.record_rejection(&mut rejections, host, Rejection::Refused(mismatch));
+                Ok(())
+            }
+            Err(error) => {
+                let rejection = Rejection::Unreachable(self.options.named.error(&error));
+                self.record_rejection(&mut rejections, host, rejection);
+                Err(error)
+            }
+        }
+    }
+
+    /// The epoch has ended, so that the list of acknowledged commits is complete.
+    async fn switch_to(
+        &self,
+        session: &mut Session,
+        server: Server,
+    ) -> Result<Result<(), Mismatch>, sqlx::Error> {
+        let (known, commits, sent) = (*self.lineage.borrow(), *self.commits.lock(), Instant::now());
+        let found = history::inspect(&mut session.connection, server, commits).await?;
+        if let Err(mismatch) = found.continues(&known, self.was_last_target(session.host)) {
+            return Ok(Err(mismatch));
+        }
+        let (address, mut generation) = (self.options.address(session.host), found.lineage.generation);
+        if found.is_read_only {
+            // Nothing can be written, so that no identifier can be reused before it is adopted.
+            generation = generation.max(known.generation);
+        } else if !found.is_adopted || found.has_lost_commits {
+            let connection = &mut session.connection;
+            generation = history::adopt(connection, server, known.generation, found.has_lost_commits).await?;
+            if found.has_lost_commits {
+                *self.commits.lock() = LastCommits::default();
+                self.options.named.watch.rolled_back();
+                tracing::error!(
+                    host = address,
+                    timeline = server.timeline,
+                    "the database went back in time: acknowledged commits were lost in a failover or a restore"
+                );
+            }
+        }
+        let lineage = Lineage { generation, ..found.lineage };
+        let mut outcome = Ok(());
+        self.lineage.send_if_modified(|newest| {
+            // Another node may have announced a newer one meanwhile.
+            outcome = if *newest == known { Ok(()) } else { lineage.continues(newest) };
+            if outcome.is_err() {
+                return false;
+            }
+            *self.clock.lock() = (found.time, sent);
+            *self.last_host.lock() = Some(session.host);
+            let target =
+                Target { host: session.host, server, is_read_only: found.is_read_only, epoch: self.epoch() };
+            self.update(|status| status.target = TargetState::Up(target));
+            std::mem::replace(newest, lineage) != lineage
+        });
+        if outcome.is_ok() {
+            self.generation.send_if_modified(|used| std::mem::replace(used, generation) != generation);
+            let (timeline, read_only) = (server.timeline, found.is_read_only);
+            tracing::info!(
+                host = address,
+                timeline,
+                generation,
+                read_only,
+                "connected to the database primary"
+            );
+        }
+        Ok(outcome)
+    }
+
+    pub(super) async fn reject(&self, host: usize, rejection: Rejection) {
+        self.record_rejection(&mut self.selecting.lock().await, host, rejection);
+    }
+
+    fn record_rejection(&self, rejections: &mut [Option<Rejection>], host: usize, rejection: Rejection) {
+        let error = self.error_of(host, &rejection);
+        if self.is_target(host) {
+            tracing::warn!(host = self.options.address(host), %error, "lost the database primary");
+        } else if matches!(rejection, Rejection::Refused(_)) && rejections[host].as_ref() != Some(&rejection)
+        {
+            tracing::warn!(%error, "refused a database host");
+        }
+        rejections[host] = Some(rejection);
+        if self.current_target().is_some_and(|target| target.host != host) {
+            return;
+        }
+        let rejected = rejections.iter().enumerate().filter_map(|(host, why)| Some((host, why.as_ref()?)));
+        let most_telling = rejected.max_by_key(|(_, why)| match why {
+            Rejection::Unreachable(_) => 0,
+            Rejection::Standby => 1,
+            Rejection::Refused(_) => 2,
+        });
+        let error = most_telling.map_or(error, |(host, why)| self.error_of(host, why));
+        // While a new lineage is awaited, the host that has no rejection may be about to become the target.
+        let is_switching = self.status.borrow().target == TargetState::Switching;
+        if !is_switching || rejections.iter().all(Option::is_some) {
+            self.end_epoch(TargetState::Down(error));
+        }
+    }
+
+    /// The path to the host was dead, so that the other connections are likely dead too.
+    pub(super) fn drop_connections_to(&self, host: usize) {
+        if self.is_target(host) {
+            tracing::warn!(
+                host = self.options.address(host),
+                "database connections went silent: reconnecting"
+            );
+            self.end_epoch(TargetState::Switching);
+        }
+    }
+
+    pub(super) fn set_silent(&self, host: usize, is_silent: bool) {
+        if self.is_target(host) {
+            self.update(|status| status.is_silent = is_silent);
+        }
+    }
+
+    pub(super) fn is_target(&self, host: usize) -> bool {
+        self.current_target().is_some_and(|target| target.host == host)
+    }
+
+    fn was_last_target(&self, host: usize) -> bool {
+        self.options.hosts.len() == 1 || *self.last_host.lock() == Some(host)
+    }
+
+    fn error_of(&self, host: usize, rejection: &Rejection) -> StoreError {
+        match rejection {
+            Rejection::Unreachable(error) => error.clone(),
+            Rejection::Standby => connect::read_only(&self.options.named),
+            Rejection::Refused(mismatch) => history::refusal(&self.options, host, *mismatch),
+        }
+    }
+}

@@ -1,0 +1,67 @@
+//! The lineage and last commits that a node keeps across restarts.
+
+use std::io::ErrorKind;
+use std::sync::Arc;
+use std::time::Duration;
+
+use meerkat_base::atomic_file;
+use meerkat_storage::{Lineage, StoreError};
+use serde::{Deserialize, Serialize};
+use tokio::time::timeout;
+
+use super::Primary;
+use super::history::LastCommits;
+use crate::postgres::Options;
+
+/// After a crash, a rollback of less than this may go uncounted. It starts a new generation all the same.
+const SAVE_EVERY: Duration = Duration::from_secs(60);
+
+/// The content of the state file, in JSON.
+#[derive(Debug, Clone, Copy, Default, Serialize, Deserialize)]
+pub struct State {
+    pub lineage: Lineage,
+    pub(super) commits: LastCommits,
+}
+
+impl State {
+    /// The default if the node has no file yet.
+    pub fn load(options: &Options) -> Result<State, StoreError> {
+        let Some(file) = &options.state_file else { return Ok(State::default()) };
+        let parsed = match std::fs::read(file) {
+            Err(error) if error.kind() == ErrorKind::NotFound => return Ok(State::default()),
+            Err(error) => Err(error.to_string()),
+            Ok(bytes) => serde_json::from_slice(&bytes).map_err(|error| {
+                format!("{error}; delete it if storage.postgres.url leads to the current primary")
+            }),
+        };
+        parsed.map_err(|why| StoreError::Unavailable(format!("failed to read {}: {why}", file.display())))
+    }
+}
+
+impl Primary {
+    /// Saves the state whenever the lineage changes, and now and then.
+    pub(super) async fn save_state_regularly(self: Arc<Self>) {
+        let mut lineage = self.lineage.subscribe();
+        loop {
+            self.save_state().await;
+            let _ = timeout(SAVE_EVERY, lineage.changed()).await;
+        }
+    }
+
+    /// A failure is only logged: the other nodes still announce the lineage.
+    pub async fn save_state(&self) {
+        /// Writes share a temporary file, and one may outlive the task that started it.
+        static WRITING: parking_lot::Mutex<()> = parking_lot::Mutex::new(());
+        let Some(file) = self.options.state_file.clone() else { return };
+        let lineage = *self.lineage.borrow();
+        let state = State { lineage, commits: *self.commits.lock() };
+        let write = move || {
+            let _writing = WRITING.lock();
+            let json = serde_json::to_vec(&state).unwrap_or_default();
+            if let Err(error) = atomic_file::write(&file, &json, 0o644) {
+                tracing::warn!(file = %file.display(), %error, "failed to record which database this node uses");
+            }
+        };
+        let _ = tokio::task::spawn_blocking(write).await;
+    }
+}

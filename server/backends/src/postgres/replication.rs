@@ -1,0 +1,105 @@
+//! The replication mode as `meerkatctl doctor` reports it (docs/configure/postgres-ha.md).
+
+use meerkat_base::finding::Finding;
+use sqlx::postgres::PgConnection;
+
+const CHECK: &str = "replication";
+
+/// Amazon RDS and Aurora define settings with the prefix `rds.`.
+const SETTINGS: &str =
+    "SELECT current_setting('synchronous_standby_names'), current_setting('synchronous_commit'),
+    ARRAY (SELECT coalesce(application_name, '') FROM pg_stat_replication
+        WHERE current_setting('synchronous_standby_names') = '' OR coalesce(sync_state IN ('sync', 'quorum'), true)),
+    EXISTS (SELECT FROM pg_settings WHERE name LIKE 'rds.%')";
+
+pub async fn examine(connection: &mut PgConnection) -> Result<Finding, sqlx::Error> {
+    let (names, commit, connected, is_rds): (String, String, Vec<String>, bool) =
+        sqlx::query_as(SETTINGS).fetch_one(connection).await?;
+    let standbys = if names.is_empty() { connected.len() } else { synchronous_standbys(&names, &connected) };
+    Ok(finding(&names, &commit, standbys, is_rds))
+}
+
+/// How many of the connected standbys `synchronous_standby_names` lists, or 0 if they are fewer than it requires. Without
+/// the role `pg_monitor` a user sees a standby's name, but not its state.
+fn synchronous_standbys(setting: &str, connected: &[String]) -> usize {
+    let (method, list) = setting.split_once('(').unwrap_or(("", setting));
+    let required = method.split_whitespace().find_map(|word| word.parse().ok()).unwrap_or(1);
+    let names = || list.split([',', ')']).map(|name| name.trim().trim_matches('"'));
+    let is_listed = |standby: &&String| names().any(|name| name == "*" || name.eq_ignore_ascii_case(standby));
+    let listed = connected.iter().filter(is_listed).count();
+    if listed >= required { listed } else { 0 }
+}
+
+fn finding(names: &str, commit: &str, standbys: usize, is_rds: bool) -> Finding {
+    const LOSS: &str = "a failover loses the acknowledged messages that the standby has not received";
+    let settings = format!("synchronous_standby_names = '{names}', synchronous_commit = {commit}");
+    match (names.is_empty(), standbys) {
+        (false, _) if commit == "local" => Finding::warning(
+            CHECK,
+            format!("asynchronous ({settings}): {LOSS}"),
+            "set synchronous_commit = on for this database",
+        ),
+        (false, 0) => Finding::failed(
+            CHECK,
+            format!(
+                "synchronous ({settings}), but too few of these standbys are connected: every commit waits"
+            ),
+            "start a standby, or clear synchronous_standby_names",
+        ),
+        (false, _) => Finding::ok(
+            CHECK,
+            format!(
+                "synchronous ({settings}), standbys connected: {standbys}; a failover loses no acknowledged message"
+            ),
+        ),
+        (true, _) if is_rds => Finding::ok(
+            CHECK,
+            "managed by Amazon RDS: a Multi-AZ or Aurora failover loses no acknowledged message, but promoting a read \
+             replica can",
+        ),
+        (true, 0) => Finding::ok(CHECK, "none: no standby is connected, so the data is on this server only"),
+        (true, _) => Finding::warning(
+            CHECK,
+            format!("asynchronous, standbys connected: {standbys}; {LOSS}"),
+            "enable synchronous replication (docs/configure/postgres-ha.md)",
+        ),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use meerkat_base::finding::Level;
+
+    use super::*;
+
+    #[test]
+    fn only_listed_standbys_in_the_required_number_are_synchronous() {
+        let connected = ["db2".to_owned(), "pg-3".to_owned()];
+        for (setting, expected) in [
+            ("db1", 0),
+            ("DB2", 1),
+            ("\"pg-3\"", 1),
+            ("*", 2),
+            ("2 (db1, db2)", 0),
+            ("FIRST 2 (db2,\"pg-3\")", 2),
+            ("ANY 1 (\"db1\",\"db2\")", 1),
+        ] {
+            assert_eq!(synchronous_standbys(setting, &connected), expected, "{setting}");
+        }
+    }
+
+    #[test]
+    fn each_mode_is_named_with_its_risk() {
+        for (names, commit, standbys, is_rds, level, mode) in [
+            ("", "on", 0, false, Level::Ok, "none"),
+            ("", "on", 1, false, Level::Warning, "asynchronous"),
+            ("db2", "local", 1, false, Level::Warning, "asynchronous"),
+            ("db2", "on", 1, false, Level::Ok, "synchronous"),
+            ("*", "on", 0, false, Level::Failed, "synchronous"),
+            ("", "on", 1, true, Level::Ok, "managed"),
+        ] {
+            let found = finding(names, commit, standbys, is_rds);
+            assert!(found.level == level && found.seen.starts_with(mode), "{found:?}");
+        }
+    }
+}

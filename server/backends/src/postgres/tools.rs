@@ -1,0 +1,211 @@
+//! What an operator asks of the database without a server, or beside one.
+
+use meerkat_storage::{Finish, Lineage, SchemaStatus, StoreError};
+use sqlx::Connection;
+use sqlx::postgres::PgConnection;
+
+use super::connect::{self, Opening};
+use super::failure::is_out_of_locks;
+use super::locks::Locks;
+use super::primary::{State, history};
+use super::{Options, leases, schema, upgrade};
+use crate::maintenance::status::{Accepted, Status};
+use crate::sql::migrations::RELEASED;
+
+pub async fn status(options: &Options) -> Result<Status, StoreError> {
+    let mut connection = connect::connect(options).await.map_err(Opening::error)?;
+    let error = |error: sqlx::Error| options.named.error(&error);
+    let schema = schema::look(&mut connection).await.map_err(error)?;
+    let (software, bytes): (String, i64) = sqlx::query_as(
+        "SELECT 'PostgreSQL ' || current_setting('server_version'), pg_database_size(current_database())",
+    )
+    .fetch_one(&mut connection)
+    .await
+    .map_err(error)?;
+    let mut counts = [0i64; 3];
+    if schema.version > 0 {
+        let tables = [
+            "account WHERE domain <> 'meerkat.invalid'
+                AND NOT EXISTS (SELECT 1 FROM item WHERE owner = number AND collection = 'room')",
+            "message",
+            "waiting",
+        ]
+        .map(|table| format!("(SELECT count(*) FROM {table})"));
+        let sql = sqlx::AssertSqlSafe(format!("SELECT ARRAY[{}]", tables.join(", ")));
+        let found: Vec<i64> = sqlx::query_scalar(sql).fetch_one(&mut connection).await.map_err(error)?;
+        counts.iter_mut().zip(found).for_each(|(count, found)| *count = found);
+    }
+    let leases = match schema.version {
+        ..LEASES => Vec::new(),
+        _ => leases::held(&mut connection).await.map_err(error)?,
+    };
+    let unindexed = "SELECT (SELECT count(*) FROM message WHERE id > indexed) FROM text_progress";
+    let unindexed: Option<i64> = match schema.version {
+        ..WORDS => None,
+        _ => sqlx::query_scalar(unindexed).fetch_optional(&mut connection).await.map_err(error)?,
+    };
+    let (mut servers, mut new_since) = (Vec::new(), None);
+    if schema.prepared > RELEASED {
+        servers = upgrade::servers(&mut connection).await.map_err(error)?;
+    }
+    if !servers.is_empty() && !schema.is_finished() {
+        new_since = upgrade::new_since(&mut connection).await.map_err(error)?;
+    }
+    let [accounts, messages, waiting] = counts.map(|count| count as u64);
+    Ok(Status {
+        store: "postgres",
+        place: options.named.place.clone(),
+        software,
+        schema: schema.version.into(),
+        newest_schema: schema.newest.into(),
+        prepared_schema: schema.prepared.into(),
+        new_since,
+        finishes: None,
+        servers,
+        bytes: bytes as u64,
+        accounts,
+        messages,
+        waiting,
+        unindexed: unindexed.map(|count| count as u64),
+        leases,
+    })
+}
+
+/// The schemas from which on there are leases, and words.
+const LEASES: u32 = 3;
+const WORDS: u32 = 4;
+
+pub async fn migrate(options: &Options) -> Result<(), StoreError> {
+    let connection = connect::connect(options).await.map_err(Opening::error)?;
+    schema::migrate(connection, &options.named).await.map(|_| ()).map_err(Opening::error)
+}
+
+/// Finishes the schema. Refused while an older server uses the database.
+pub async fn finish(options: &Options) -> Result<(), StoreError> {
+    upgrade::finish(options, Finish::Now).await.map(|_| ())
+}
+
+/// Makes the nodes use this database, whichever they used before.
+pub async fn accept(options: &Options) -> Result<Accepted, StoreError> {
+    let mut others = connect::find_primaries(options).await.map_err(Opening::error)?;
+    let mut session = others.remove(0);
+    if let Some(other) = others.iter().find(|other| other.server != session.server) {
+        return Err(StoreError::Conflict(format!(
+            "both {} and {} are writable primaries: shut down the one that the nodes must not use",
+            options.address(session.host),
+            options.address(other.host)
+        )));
+    }
+    let server = session.server.ok_or_else(|| connect::read_only(&options.named))?;
+    session.connection = schema::migrate(session.connection, &options.named).await.map_err(Opening::error)?;
+    // The file only guards against a clock that is far behind, and the command may run on any machine.
+    let known = State::load(options).unwrap_or_default().lineage.generation;
+    let accepted = history::accept(&mut session.connection, server, known).await;
+    let Lineage { system, timeline, generation, .. } =
+        accepted.map_err(|error| options.named.error(&error))?;
+    Ok(Accepted { host: options.address(session.host), system: system.to_string(), timeline, generation })
+}
+
+pub async fn schema_status(options: &Options) -> Result<SchemaStatus, StoreError> {
+    let mut connection = connect::connect(options).await.map_err(Opening::error)?;
+    schema::look(&mut connection).await.map_err(|error| options.named.error(&error))
+}
+
+/// Everything that contradicts itself, as of one moment, however many servers write meanwhile.
+pub async fn check(options: &Options) -> Result<Vec<String>, StoreError> {
+    let mut connection = connect::connect(options).await.map_err(Opening::error)?;
+    let error = |error: sqlx::Error| options.named.error(&error);
+    let schema = schema::look(&mut connection).await.map_err(error)?;
+    if schema.prepared < schema.newest || schema.is_of_newer() {
+        return Ok(vec![format!("the schema is {}, and {} is the newest", schema.version, schema.newest)]);
+    }
+    let locks = Locks::look(&mut connection).await.map_err(error)?;
+    let locks = locks.too_few().map(|(seen, advice)| format!("{seen}: {advice}"));
+    match find(&mut connection).await {
+        Ok(mut findings) => {
+            findings.extend(locks);
+            Ok(findings)
+        }
+        // It takes the locks of all months itself.
+        Err(found) if is_out_of_locks(&found) && locks.is_some() => Ok(locks.into_iter().collect()),
+        Err(found) => Err(error(found)),
+    }
+}
+
+async fn find(connection: &mut PgConnection) -> Result<Vec<String>, sqlx::Error> {
+    let mut findings = Vec::new();
+    let mut reading = connection.begin_with("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY").await?;
+    let settings = "SET LOCAL statement_timeout = 0; SET LOCAL enable_seqscan = on";
+    sqlx::raw_sql(settings).execute(&mut *reading).await?;
+    for (what, sql) in CONTRADICTIONS {
+        let count: i64 = sqlx::query_scalar(sql).fetch_one(&mut *reading).await?;
+        if count > 0 {
+            findings.push(format!("{count} {what}"));
+        }
+    }
+    for (setting, why) in SETTINGS {
+        let value: String =
+            sqlx::query_scalar("SELECT current_setting($1)").bind(setting).fetch_one(&mut *reading).await?;
+        if value == "off" {
+            findings.push(format!("{setting} is off: {why}"));
+        }
+    }
+    reading.rollback().await?;
+    Ok(findings)
+}
+
+pub const SETTINGS: [(&str, &str); 2] = [
+    ("fsync", "a power failure loses messages that were acknowledged, or all of them"),
+    ("full_page_writes", "a power failure may damage the database"),
+];
+
+/// Each counts what should not be.
+const CONTRADICTIONS: [(&str, &str); 10] = [
+    (
+        "messages that nobody needs any more",
+        "SELECT count(*) FROM message WHERE NOT EXISTS (SELECT FROM waiting WHERE waiting.id = message.id)
+         AND NOT EXISTS (SELECT FROM archive WHERE archive.id = message.id)",
+    ),
+    (
+        "entries whose message is gone",
+        "SELECT count(*) FROM (SELECT id FROM waiting UNION ALL SELECT id FROM archive) AS entry
+         WHERE NOT EXISTS (SELECT FROM message WHERE message.id = entry.id)",
+    ),
+    (
+        "entries of accounts that are gone, and that nobody will delete",
+        "SELECT count(*) FROM (SELECT owner FROM waiting UNION ALL SELECT owner FROM archive) AS entry
+         WHERE NOT EXISTS (SELECT FROM account WHERE number = owner)
+         AND NOT EXISTS (SELECT FROM account_removed WHERE number = owner)",
+    ),
+    (
+        "messages with several entries that do not know their owners",
+        "SELECT count(*) FROM message JOIN waiting USING (id)
+         WHERE (bond = 0) <> (owners IS NULL) OR NOT coalesce(owner = ANY (owners), true)",
+    ),
+    (
+        "messages with an id that will be given again",
+        "SELECT count(*) FROM message WHERE id > (SELECT last_value FROM message_id)",
+    ),
+    (
+        "accounts with a number that will be given again",
+        "SELECT count(*) FROM account WHERE number > (SELECT last_value FROM account_number_seq)",
+    ),
+    (
+        "messages whose month was not made in time: a server makes it within a day, if its user may make tables",
+        "SELECT count(*) FROM message_rest",
+    ),
+    (
+        "months to come that are not made: a server makes them within a day, if its user may make tables",
+        "SELECT count(*) FROM generate_series(1, 2) AS ahead
+         WHERE (SELECT first FROM part WHERE name = 'rest') <= (SELECT first FROM meerkat_month(meerkat_now(), ahead))",
+    ),
+    (
+        "words of messages that are gone",
+        "SELECT count(*) FROM message_text WHERE NOT EXISTS (SELECT FROM message WHERE message.id = message_text.id)",
+    ),
+    (
+        "indexes that are not valid: REINDEX them",
+        "SELECT count(*) FROM pg_index JOIN pg_class ON pg_class.oid = indexrelid
+         WHERE relnamespace = current_schema()::regnamespace AND NOT indisvalid",
+    ),
+];

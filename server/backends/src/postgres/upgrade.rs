@@ -1,0 +1,141 @@
+//! Servers of several releases on one database: which are there, and when nothing is left that an older one needs.
+
+use std::time::Duration;
+
+use meerkat_base::time::Millis;
+use meerkat_storage::schema::SeenServer;
+use meerkat_storage::{Finish, SchemaStatus, StoreError, StoreFut, Upgrade};
+use sqlx::postgres::PgConnection;
+
+use super::connect::{self, Opening};
+use super::failure::Named;
+use super::schema::{self, Part, STEPS};
+use super::{Options, Postgres};
+use crate::sql::migrations::RELEASED;
+
+/// A server notes every five seconds that it can write. One that did not for so long has gone.
+const GONE_AFTER: Duration = Duration::from_secs(20);
+const LOOK_EVERY: Duration = Duration::from_millis(500);
+
+impl Upgrade for Postgres {
+    fn schema<'a>(&'a self) -> StoreFut<'a, SchemaStatus> {
+        Box::pin(async move {
+            let sql = "SELECT version, prepared FROM meerkat_schema";
+            let row: Option<(i32, i32)> = self.pool.one(|| sqlx::query_as(sql)).await?;
+            let (version, prepared) = row.ok_or_else(|| self.pool.named().damaged("no schema is noted"))?;
+            Ok(schema::STEPS.status(version.into(), prepared.into()))
+        })
+    }
+
+    fn finish_schema<'a>(&'a self, when: Finish) -> StoreFut<'a, SchemaStatus> {
+        Box::pin(finish(&self.pool.options, when))
+    }
+}
+
+/// On a connection of its own: it may take longer than any other statement.
+pub async fn finish(options: &Options, when: Finish) -> Result<SchemaStatus, StoreError> {
+    let named = &options.named;
+    let error = |error: sqlx::Error| named.error(&error);
+    let mut connection = connect::connect(options).await.map_err(Opening::error)?;
+    let mut schema = schema::look(&mut connection).await.map_err(error)?;
+    if schema.is_finished() {
+        return Ok(schema);
+    }
+    match when {
+        Finish::Now => until_older_are_gone(&mut connection, named).await?,
+        Finish::After(time) => {
+            if !is_new_for(&mut connection, time).await.map_err(error)? {
+                return Ok(schema);
+            }
+        }
+    }
+    while !schema.is_finished() && schema.version < schema.prepared {
+        schema = schema::change(&mut connection, Part::Finish).await.map_err(error)?;
+    }
+    Ok(schema)
+}
+
+/// Notes what this start of a server knows, before it writes anything else.
+pub async fn register(connection: &mut PgConnection, boot: i64) -> Result<(), sqlx::Error> {
+    // While there is no server, nobody finds out what does not work yet.
+    let since = "UPDATE meerkat_schema SET since = clock_timestamp()
+         WHERE version < prepared AND NOT EXISTS (SELECT FROM committed WHERE time > now() - interval '1 hour')";
+    sqlx::query(since).execute(&mut *connection).await?;
+    let newest = STEPS.newest() as i32;
+    let register = sqlx::query("INSERT INTO server_start (boot, knows) VALUES ($1, $2)");
+    register.bind(boot).bind(newest).execute(&mut *connection).await?;
+    // Notes of commits are kept for seven days.
+    let forget = "DELETE FROM server_start AS old WHERE started < now() - interval '8 days'
+         AND NOT EXISTS (SELECT FROM committed WHERE committed.boot = old.boot)";
+    sqlx::query(forget).execute(connection).await.map(|_| ())
+}
+
+/// One start of a server: boot, host, which step it knows, and when it was there last, in milliseconds since 1970.
+type Start = (i64, String, i32, i64);
+
+/// The servers that are there. `$1`: who has been silent for so many seconds is not. `$2`: what a server knows that is of
+/// before `server_start`.
+const SERVERS: &str = "SELECT boot, node, coalesce(knows, $2), (extract(epoch FROM max(time)) * 1000)::bigint
+    FROM committed LEFT JOIN server_start USING (boot)
+    GROUP BY boot, node, knows HAVING max(time) > clock_timestamp() - $1 * interval '1 second'
+    ORDER BY node, boot";
+
+async fn starts(connection: &mut PgConnection) -> Result<Vec<Start>, sqlx::Error> {
+    let starts = sqlx::query_as(SERVERS).bind(GONE_AFTER.as_secs_f64()).bind(RELEASED as i32);
+    starts.fetch_all(connection).await
+}
+
+/// For an operator. Nothing where this user may not read it: tables that were made since he was given his rights.
+pub async fn servers(connection: &mut PgConnection) -> Result<Vec<SeenServer>, sqlx::Error> {
+    let may_read = "SELECT coalesce(has_table_privilege(to_regclass('server_start'), 'SELECT')
+         AND has_table_privilege('committed', 'SELECT'), false)";
+    if !sqlx::query_scalar::<_, bool>(may_read).fetch_one(&mut *connection).await? {
+        return Ok(Vec::new());
+    }
+    let seen = |(_, name, knows, seen): Start| SeenServer {
+        name,
+        knows: knows.max(0) as u32,
+        seen: seen.max(0) as Millis,
+    };
+    Ok(starts(connection).await?.into_iter().map(seen).collect())
+}
+
+/// Whoever has only just stopped is waited for. Refused as soon as an older server is seen to live.
+async fn until_older_are_gone(connection: &mut PgConnection, named: &Named) -> Result<(), StoreError> {
+    let mut first: Option<Vec<Start>> = None;
+    loop {
+        let mut older = starts(connection).await.map_err(|error| named.error(&error))?;
+        older.retain(|(_, _, knows, _)| *knows < STEPS.newest() as i32);
+        if older.is_empty() {
+            return Ok(());
+        }
+        let first = first.get_or_insert_with(|| older.clone());
+        if let Some((_, node, knows, _)) = older.iter().find(|start| !first.contains(start)) {
+            return Err(StoreError::Conflict(format!(
+                "{} is in use by an older Meerkat on {node}, which knows schemas up to {knows}: upgrade or stop it first",
+                named.place
+            )));
+        }
+        tokio::time::sleep(LOOK_EVERY).await;
+    }
+}
+
+/// Has every server that was there for so long known what this one does?
+async fn is_new_for(connection: &mut PgConnection, time: Duration) -> Result<bool, sqlx::Error> {
+    let since = new_since(connection).await?;
+    let now: i64 = sqlx::query_scalar("SELECT (extract(epoch FROM clock_timestamp()) * 1000)::bigint")
+        .fetch_one(connection)
+        .await?;
+    Ok(since
+        .is_some_and(|since| u128::from((now.max(0) as Millis).saturating_sub(since)) >= time.as_millis()))
+}
+
+/// From when on every server has known what this one does. `None`: that is not prepared yet.
+pub async fn new_since(connection: &mut PgConnection) -> Result<Option<Millis>, sqlx::Error> {
+    let sql = "SELECT (extract(epoch FROM greatest(since, (
+             SELECT max(time) FROM committed LEFT JOIN server_start USING (boot) WHERE coalesce(knows, $2) < $1
+         ))) * 1000)::bigint FROM meerkat_schema WHERE prepared >= $1";
+    let since = sqlx::query_scalar(sql).bind(STEPS.newest() as i32).bind(RELEASED as i32);
+    let since: Option<i64> = since.fetch_optional(connection).await?;
+    Ok(since.map(|since| since.max(0) as Millis))
+}

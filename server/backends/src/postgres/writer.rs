@@ -1,0 +1,389 @@
+//! The one task that saves messages.
+//!
+//! It awaits one save, drains the rest, and commits them together in one statement, while the next ones gather. A commit
+//! without a reply is looked up before anything else is committed, and is never undone (delivery: unanswered-commit).
+//!
+//! ```text
+//!             +-> committed: ids                      +-> committed: ids
+//!   commit ---+-> aborted: again, or an error         |
+//!             +-> no reply -------------> look up ----+-> aborted: again
+//!                                                     +-> no answer in time: in doubt, and resolved when the
+//!                                                         database is back; other saves are refused until then
+//! ```
+
+use std::ops::Range;
+use std::sync::Arc;
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
+
+use meerkat_base::time::Millis;
+use meerkat_storage::in_doubt::Outcome;
+use meerkat_storage::{
+    AccountNumber, Crowded, Doubt, Draft, Fence, MessageId, Operation, Plugin, StoreError,
+};
+use sqlx::postgres::PgConnection;
+use tokio::sync::{OwnedSemaphorePermit, mpsc, oneshot};
+use tokio::time::{Instant, sleep, timeout, timeout_at};
+
+use super::batch::{Batch, Guard, Saved};
+use super::connect::{self, Opening};
+use super::failure::{Meaning, fenced_rooms, meaning};
+use super::in_doubt_commit::{self, Settled};
+use super::maintenance::Maintenance;
+use super::primary::history::Commit;
+use super::primary::{Backend, Monitors, Primary};
+use super::write_state::WriteState;
+
+/// A commit has at most so many saves, messages or bytes of stanzas, and one save more.
+const COMMIT_JOBS: usize = 512;
+const COMMIT_ROWS: usize = 512;
+const COMMIT_BYTES: usize = 1 << 20;
+/// A commit is attempted this often: after a deadlock, or when its connection died.
+const ATTEMPTS: u32 = 8;
+/// The database refuses a request that takes longer to reach it. This ends before a commit is reported as in doubt.
+const ARRIVAL_MILLIS: i64 = 3_000;
+/// While a commit takes longer, the node is not ready.
+const OVERDUE: Duration = Duration::from_secs(2);
+/// A probe fits on a disk that messages do not fit on, so that it fails this long after a save found the disk full.
+const FULL_FOR: Duration = Duration::from_secs(5);
+
+pub enum Job {
+    Save(Saving),
+    Close { done: oneshot::Sender<()> },
+}
+
+pub struct Saving {
+    /// Empty for a probe, which commits like any other save.
+    pub drafts: Vec<Draft>,
+    pub fence: Option<Fence>,
+    /// No attempt starts later; the answer is `None` then.
+    pub deadline: Option<Instant>,
+    pub answer: oneshot::Sender<Result<Option<Vec<MessageId>>, StoreError>>,
+    /// The bytes of the drafts, given back when they are committed.
+    pub room: OwnedSemaphorePermit,
+}
+
+pub struct Writer {
+    primary: Arc<Primary>,
+    /// The latest attempt.
+    commit: Commit,
+    /// The highest message id that a commit returned.
+    last_id: i64,
+    /// `None` after an error, until it is reopened.
+    connection: Option<(PgConnection, Backend)>,
+    jobs: mpsc::Receiver<Job>,
+    write_state: Arc<WriteState>,
+    /// Why and when the latest commit failed, if it did.
+    failed: Option<(StoreError, Instant)>,
+    /// Is notified when the store is closed.
+    closer: Option<oneshot::Sender<()>>,
+}
+
+/// The result of one attempt.
+enum Attempt {
+    Saved(Saved),
+    /// Other nodes have claimed these rooms.
+    Fenced(Vec<AccountNumber>),
+    /// Nothing was committed, and another attempt may succeed.
+    Retry(StoreError),
+    Failed(StoreError),
+    InDoubt(StoreError),
+}
+
+impl Writer {
+    pub fn new(
+        primary: Arc<Primary>,
+        boot: i64,
+        connection: (PgConnection, Backend),
+        jobs: mpsc::Receiver<Job>,
+        write_state: Arc<WriteState>,
+    ) -> Writer {
+        let (commit, connection) = (Commit { boot, slot: 0, number: 0 }, Some(connection));
+        Writer { primary, commit, last_id: 0, connection, jobs, write_state, failed: None, closer: None }
+    }
+
+    /// Runs until the store is closed or dropped, and then shuts its other tasks down.
+    pub async fn run(mut self, maintenance: Maintenance, mut monitors: Monitors) {
+        let primary = self.primary.clone();
+        while let Some(job) = self.next().await {
+            let savings = self.gather(job);
+            let flag_overdue = async {
+                sleep(OVERDUE).await;
+                primary.set_commit_overdue(true);
+                std::future::pending().await
+            };
+            tokio::select! {
+                biased;
+                () = self.commit(savings) => primary.set_commit_overdue(false),
+                () = flag_overdue => {}
+            }
+        }
+        self.connection = None;
+        maintenance.close().await;
+        monitors.shutdown().await;
+        primary.save_state().await;
+        let _ = self.closer.map(|closer| closer.send(()));
+    }
+
+    async fn next(&mut self) -> Option<Job> {
+        loop {
+            match timeout(self.primary.options.silence_limit, self.jobs.recv()).await {
+                Ok(job) => return job,
+                Err(_) => self.keep_alive().await,
+            }
+        }
+    }
+
+    /// The first message after a quiet time, and all after it, would wait for a connection that a firewall has dropped.
+    async fn keep_alive(&mut self) {
+        if let Some((connection, _)) = &mut self.connection
+            && !connect::answers(connection).await
+        {
+            self.connection = self.primary.connect().await.ok();
+        }
+    }
+
+    fn gather(&mut self, first: Job) -> Vec<Saving> {
+        let (mut savings, mut rows, mut bytes) = (Vec::new(), 0, 0);
+        let mut next = Some(first);
+        while let Some(job) = next {
+            match job {
+                Job::Save(saving) => {
+                    rows += saving.drafts.len();
+                    bytes += saving.room.num_permits();
+                    savings.push(saving);
+                }
+                Job::Close { done } => self.begin_closing(done),
+            }
+            let more = savings.len() < COMMIT_JOBS && rows < COMMIT_ROWS && bytes < COMMIT_BYTES;
+            next = if more { self.jobs.try_recv().ok() } else { None };
+        }
+        savings
+    }
+
+    /// Saves that are queued already are still committed.
+    fn begin_closing(&mut self, done: oneshot::Sender<()>) {
+        self.jobs.close();
+        self.closer.get_or_insert(done);
+    }
+
+    /// Commits all or nothing, and answers.
+    async fn commit(&mut self, mut savings: Vec<Saving>) {
+        self.refuse_unadmitted(&mut savings);
+        let (begun, mut attempts) = (Instant::now(), 0);
+        let error = loop {
+            if savings.is_empty() {
+                return;
+            }
+            let (connection, backend) = match self.take_connection().await {
+                Ok(connection) => connection,
+                Err(error) => break error,
+            };
+            let now = Instant::now();
+            let expired =
+                savings.extract_if(.., |saving| saving.deadline.is_some_and(|deadline| deadline < now));
+            expired.for_each(|saving| saving.finish(Ok(None)));
+            if savings.is_empty() {
+                self.connection = Some((connection, backend));
+                return;
+            }
+            let batch = self.batch(&savings);
+            match self.attempt(&batch, connection, backend).await {
+                Attempt::Saved(saved) => {
+                    let mut ids = self.record(&batch, &saved, begun);
+                    for saving in savings {
+                        let own = ids.by_ref().take(saving.drafts.len()).map(MessageId).collect();
+                        saving.finish(Ok(Some(own)));
+                    }
+                    return;
+                }
+                Attempt::Fenced(rooms) => {
+                    let is_fenced =
+                        |saving: &mut Saving| saving.fence.is_some_and(|f| rooms.contains(&f.room));
+                    let fenced = savings.extract_if(.., is_fenced);
+                    fenced.for_each(|saving| saving.finish(Err(StoreError::fence_passed())));
+                }
+                Attempt::Retry(error) if attempts + 1 == ATTEMPTS => break error,
+                Attempt::Retry(_) => {
+                    attempts += 1;
+                    sleep(Duration::from_millis(10) * attempts).await;
+                }
+                Attempt::Failed(error) => break error,
+                Attempt::InDoubt(error) => return Box::pin(self.resolve(savings, batch, error, begun)).await,
+            }
+        };
+        self.fail(&error, begun);
+        savings.into_iter().for_each(|saving| saving.finish(Err(error.clone())));
+    }
+
+    /// Answers the saves for which the outbox has no room, and probes while the disk is full.
+    fn refuse_unadmitted(&self, savings: &mut Vec<Saving>) {
+        let options = &self.primary.options;
+        if let Some((error @ StoreError::Full(_), since)) = &self.failed
+            && since.elapsed() < FULL_FOR
+        {
+            let probes = savings.extract_if(.., |saving| saving.is_probe());
+            probes.for_each(|probe| probe.finish(Err(error.clone())));
+        }
+        if !savings.iter().all(Saving::is_probe)
+            && let Some(error) = options.outbox.as_ref().and_then(|gate| gate.admit().err())
+        {
+            options.named.watch.crowded(Crowded::Outbox);
+            let error = options.named.counted(error);
+            let messages = savings.extract_if(.., |saving| !saving.is_probe());
+            messages.for_each(|saving| saving.finish(Err(error.clone())));
+        }
+    }
+
+    async fn take_connection(&mut self) -> Result<(PgConnection, Backend), StoreError> {
+        self.primary.check_writable().await?;
+        match self.connection.take().filter(|(_, backend)| self.primary.is_current(*backend)) {
+            Some(connection) => Ok(connection),
+            None => self.primary.connect().await.map_err(Opening::error),
+        }
+    }
+
+    fn batch(&self, savings: &[Saving]) -> Batch {
+        let drafts = savings.iter().flat_map(|saving| &saving.drafts);
+        let mut batch = match &self.primary.options.outbox {
+            None => Batch::new(drafts),
+            Some(_) => Batch::with_events(drafts),
+        };
+        batch.fences = savings.iter().filter_map(|saving| saving.fence).collect();
+        batch
+    }
+
+    async fn attempt(&mut self, batch: &Batch, mut connection: PgConnection, backend: Backend) -> Attempt {
+        self.commit.number += 1;
+        let (primary, commit, sent) = (&*self.primary, self.commit, Instant::now());
+        let options = &primary.options;
+        let guard = Guard { deadline: primary.database_time() + ARRIVAL_MILLIS, last_id: self.last_id };
+        let saving = batch.save(&mut connection, commit, &options.node, guard);
+        let saved = primary.supervise(backend, options.statement_limit, saving).await;
+        // A probe acknowledges nothing, so that its loss is no rollback.
+        let record = || {
+            if batch.is_empty() {
+                primary.record_probe(commit);
+                return Ok(());
+            }
+            primary.record_commit(backend, commit)
+        };
+        let error = match saved.and_then(|saved| record().map(|()| saved)) {
+            Ok(saved) => {
+                self.connection = Some((connection, backend));
+                return Attempt::Saved(saved);
+            }
+            Err(error) => error,
+        };
+        let (meaning, described) = (meaning(&error), options.named.error(&error));
+        self.connection = meaning.keeps_connection().then_some((connection, backend));
+        if let Some(rooms) = fenced_rooms(&error) {
+            return Attempt::Fenced(rooms);
+        }
+        if meaning != Meaning::No {
+            primary.report_lost_connection();
+        }
+        match meaning {
+            Meaning::No => Attempt::Failed(described),
+            Meaning::Again | Meaning::Reconnect => Attempt::Retry(described),
+            // It does not matter whether a probe was committed.
+            Meaning::Lost if batch.is_empty() => Attempt::Retry(described),
+            Meaning::Lost => {
+                tracing::warn!(%error, "lost the reply to a commit: looking up its outcome");
+                match timeout_at(in_doubt_commit::deadline(sent), in_doubt_commit::settle(primary, commit))
+                    .await
+                {
+                    Ok(settled) => self.settled(settled).map_or(Attempt::Retry(described), Attempt::Saved),
+                    Err(_) => Attempt::InDoubt(described),
+                }
+            }
+        }
+    }
+
+    fn settled(&mut self, settled: Settled) -> Option<Saved> {
+        self.connection = Some((settled.connection, settled.backend));
+        settled.first_id.map(|first| Saved { first, complete: false })
+    }
+
+    /// Reports the commit as in doubt, and looks it up for as long as that takes. No other commit may start meanwhile,
+    /// since it would overwrite the record of this one.
+    async fn resolve(&mut self, savings: Vec<Saving>, batch: Batch, error: StoreError, begun: Instant) {
+        self.fail(&error, begun);
+        let (primary, mut resolvers) = (self.primary.clone(), Vec::new());
+        primary.options.named.watch.in_doubt();
+        tracing::error!(messages = batch.len(), %error, "the outcome of a commit is unknown");
+        for saving in savings {
+            let (doubt, resolver) = Doubt::new(error.reason().to_owned(), None);
+            resolvers.push((resolver, saving.drafts.len()));
+            saving.finish(Err(StoreError::InDoubt(doubt)));
+        }
+        let mut lookup = std::pin::pin!(timeout(
+            in_doubt_commit::LOOKUP_LIMIT,
+            in_doubt_commit::settle(&primary, self.commit)
+        ));
+        let settled = loop {
+            tokio::select! {
+                settled = &mut lookup => break settled,
+                job = self.jobs.recv() => match job {
+                    Some(Job::Save(saving)) => saving.finish(Err(primary.options.named.counted(error.clone()))),
+                    Some(Job::Close { done }) => self.begin_closing(done),
+                    None => return,
+                },
+            }
+        };
+        let Ok(settled) = settled else { return };
+        let mut ids = self.settled(settled).map(|saved| self.record(&batch, &saved, Instant::now()));
+        tracing::info!(messages = batch.len(), committed = ids.is_some(), "resolved an in-doubt commit");
+        for (resolver, count) in resolvers {
+            let own = ids.as_mut().map(|ids| ids.take(count).map(MessageId).collect());
+            resolver.resolve(own.map_or(Outcome::Aborted, Outcome::Committed));
+        }
+    }
+
+    /// Accounts for a committed batch, and returns its ids.
+    fn record(&mut self, batch: &Batch, saved: &Saved, begun: Instant) -> Range<u64> {
+        let options = &self.primary.options;
+        let ids = saved.first as u64..saved.first as u64 + batch.len() as u64;
+        if !batch.is_empty() {
+            let (watch, took) = (&options.named.watch, begun.elapsed());
+            watch.committed(batch.len(), took);
+            watch.operated(Operation::PostgresSave, took, true);
+            watch.batched(Plugin::Postgres, batch.len());
+            let (rows, bytes) = batch.told();
+            options.outbox.iter().for_each(|gate| gate.put(rows, bytes));
+            batch.waiting().for_each(|owner| self.write_state.saved(owner, saved.complete));
+        }
+        self.last_id = ids.end as i64 - 1;
+        if self.failed.take().is_some() {
+            self.primary.set_commit_failed(false);
+            tracing::info!("The store can be written again");
+        }
+        ids
+    }
+
+    fn fail(&mut self, error: &StoreError, begun: Instant) {
+        let watch = &self.primary.options.named.watch;
+        watch.operated(Operation::PostgresSave, begun.elapsed(), false);
+        watch.failed(error);
+        if self.failed.as_ref().is_none_or(|(last, _)| last != error) {
+            tracing::error!(%error, "The store cannot be written");
+        }
+        self.failed = Some((error.clone(), Instant::now()));
+        self.primary.set_commit_failed(true);
+    }
+}
+
+impl Saving {
+    fn is_probe(&self) -> bool {
+        self.drafts.is_empty()
+    }
+
+    fn finish(self, outcome: Result<Option<Vec<MessageId>>, StoreError>) {
+        // The caller may be gone.
+        let _ = self.answer.send(outcome);
+    }
+}
+
+/// For records that have no time of their own.
+pub fn now() -> Millis {
+    SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |time| time.as_millis() as u64)
+}

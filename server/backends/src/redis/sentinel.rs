@@ -1,0 +1,101 @@
+//! Discovery of the primary through Redis Sentinel.
+//!
+//! All Sentinels are queried, and the highest configuration epoch wins: a Sentinel on the minority side of a network
+//! partition still names the old primary.
+
+use std::collections::HashMap;
+use std::time::Duration;
+
+use futures_util::future::join_all;
+use meerkat_config::redis_url::RedisUrl;
+use redis::aio::MultiplexedConnection;
+use redis::{RedisError, cmd, pipe};
+use tokio::time::timeout;
+
+use super::Options;
+use super::link::{connect, failure};
+
+/// The time limit of one Sentinel, including the connection.
+const LIMIT: Duration = Duration::from_secs(2);
+
+pub type Address = (String, u16);
+
+/// Keeps its connections between queries.
+pub struct Sentinels {
+    url: RedisUrl,
+    authority: Option<Vec<u8>>,
+    /// The name under which the Sentinels monitor the primary.
+    name: String,
+    /// In the order of `url.servers`.
+    connections: Vec<Option<MultiplexedConnection>>,
+}
+
+/// One Sentinel's view.
+pub struct Primary {
+    pub address: Address,
+    /// Rises with each failover.
+    epoch: u64,
+}
+
+impl Sentinels {
+    /// `None` without Sentinel. Contacts nothing yet.
+    pub fn of(options: &Options) -> Option<Sentinels> {
+        let (url, (name, _)) = (options.sentinels.clone()?, options.url.servers.first()?.clone());
+        let connections = vec![None; url.servers.len()];
+        Some(Sentinels { url, authority: options.authority.clone(), name, connections })
+    }
+
+    /// The address of the current primary, or each Sentinel's failure.
+    pub async fn primary(&mut self) -> Result<Address, String> {
+        let (mut views, mut failures) = (Vec::new(), Vec::new());
+        for view in self.views().await {
+            match view {
+                Ok(view) => views.push(view),
+                Err(why) => failures.push(why),
+            }
+        }
+        let newest = views.into_iter().max_by_key(|view| view.epoch).map(|view| view.address);
+        newest.ok_or_else(|| {
+            let failures = failures.join("; ");
+            format!("no Sentinel (storage.redis.sentinel_url) names the primary {}: {failures}", self.name)
+        })
+    }
+
+    /// Queries all Sentinels at once.
+    pub async fn views(&mut self) -> Vec<Result<Primary, String>> {
+        let (url, authority, name) = (&self.url, self.authority.as_deref(), self.name.as_str());
+        let mut queries = Vec::new();
+        for ((host, port), kept) in url.servers.iter().zip(&mut self.connections) {
+            queries.push(async move {
+                let queried = async {
+                    // A connection is kept only after a success.
+                    let mut sentinel = match kept.take() {
+                        Some(sentinel) => sentinel,
+                        None => connect(url, authority, host, *port).await?,
+                    };
+                    let view = query(&mut sentinel, name).await?;
+                    *kept = Some(sentinel);
+                    Ok::<Primary, RedisError>(view)
+                };
+                match timeout(LIMIT, queried).await {
+                    Ok(view) => view.map_err(|error| format!("{host}:{port}: {error}")),
+                    Err(_) => Err(format!("{host}:{port}: no answer within {} s", LIMIT.as_secs())),
+                }
+            });
+        }
+        join_all(queries).await
+    }
+}
+
+/// During a failover `SENTINEL MASTER` already has the new epoch but still the old address, so the address is queried
+/// separately, and second.
+async fn query(sentinel: &mut MultiplexedConnection, name: &str) -> Result<Primary, RedisError> {
+    let mut queries = pipe();
+    for subcommand in ["MASTER", "GET-MASTER-ADDR-BY-NAME"] {
+        queries.add_command(cmd("SENTINEL").arg(subcommand).arg(name).to_owned());
+    }
+    let (state, address): (HashMap<String, String>, Option<Address>) = queries.query_async(sentinel).await?;
+    let epoch = state.get("config-epoch").and_then(|epoch| epoch.parse().ok());
+    let view = address.zip(epoch).map(|(address, epoch)| Primary { address, epoch });
+    view.ok_or_else(|| failure("its answer to SENTINEL MASTER is not understood"))
+}

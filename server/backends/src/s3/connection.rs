@@ -1,0 +1,67 @@
+//! The S3 client, without any waiting of its own beside ours.
+
+use std::time::SystemTime;
+
+use aws_sdk_s3::Client;
+use aws_sdk_s3::config::retry::RetryConfig;
+use aws_sdk_s3::config::timeout::TimeoutConfig;
+use aws_sdk_s3::config::{
+    BehaviorVersion, Config, IdentityCache, Region, RequestChecksumCalculation, ResponseChecksumValidation,
+    SharedHttpClient, StalledStreamProtectionConfig,
+};
+use aws_smithy_async::time::TimeSource;
+use meerkat_net::tls::CertificateFault;
+use meerkat_net::tls::pem::{self, PemContent};
+use meerkat_storage::StoreError;
+
+use super::Options;
+use super::credentials::Keys;
+use crate::aws;
+
+pub fn connector(options: &Options) -> Result<SharedHttpClient, StoreError> {
+    let authorities = options.authorities.as_deref().map(checked).transpose()?;
+    aws::http_client(authorities).map_err(StoreError::Unavailable)
+}
+
+/// The certificates as clean PEM. The client itself would panic on any that it cannot use.
+fn checked(authorities: &[u8]) -> Result<Vec<u8>, StoreError> {
+    let refused = |fault| StoreError::Unavailable(format!("the file of storage.s3.ca {fault}"));
+    let mut roots = rustls::RootCertStore::empty();
+    for certificate in pem::certificates(authorities).map_err(refused)? {
+        roots
+            .add(certificate)
+            .map_err(|error| refused(CertificateFault::BadCertificate(error.to_string())))?;
+    }
+    pem::clean(authorities, PemContent::Certificates).map(String::into_bytes).map_err(refused)
+}
+
+pub fn client(options: &Options, keys: &Keys, endpoint: Option<&str>, connector: SharedHttpClient) -> Client {
+    let mut config = Config::builder();
+    config.set_endpoint_url(endpoint.map(str::to_owned));
+    config.set_credentials_provider(Some(keys.provider()));
+    let config = config
+        .behavior_version(BehaviorVersion::latest())
+        .region(Region::new(options.region.clone()))
+        // The credential chain has its own cache.
+        .identity_cache(IdentityCache::no_cache())
+        .force_path_style(options.path_style)
+        .http_client(connector)
+        .time_source(Clock(options.clock))
+        // We bound each wait ourselves, also that for a body, which comes as slowly as its client sends it.
+        .timeout_config(TimeoutConfig::builder().connect_timeout(options.wait).build())
+        .stalled_stream_protection(StalledStreamProtectionConfig::disabled())
+        .retry_config(RetryConfig::standard().with_max_attempts(2))
+        // Trailers with sums are more than many servers understand.
+        .request_checksum_calculation(RequestChecksumCalculation::WhenRequired)
+        .response_checksum_validation(ResponseChecksumValidation::WhenRequired);
+    Client::from_conf(config.build())
+}
+
+#[derive(Debug)]
+struct Clock(fn() -> SystemTime);
+
+impl TimeSource for Clock {
+    fn now(&self) -> SystemTime {
+        self.0()
+    }
+}

@@ -1,0 +1,170 @@
+//! The reads of PubSub. Each is one statement.
+
+use meerkat_base::time::Millis;
+use meerkat_storage::pubsub::*;
+use meerkat_storage::{AccountNumber, StoreError, StoreFut};
+use xmpp_core::{BareJid, Jid};
+
+use super::SqlValue::Number;
+use super::{SqlPubsub, SqlReader, SqlRow, SqlValue, list, text};
+
+pub(super) const COUNTERS: &str = "n.sequence, audience, items, subscribers, n.bytes";
+/// A bare address has no space.
+const NODE: &str = "service, name, number, version, account, config,
+    (SELECT string_agg(jid || ' ' || state, ' ') FROM pubsub_entity WHERE node = number AND relation = 0)";
+const ITEM: &str = "id, i.sequence, published, publisher, i.bytes";
+
+impl<S: SqlReader> PubsubStore for SqlPubsub<S> {
+    fn find_nodes<'a>(
+        &'a self,
+        filter: NodeFilter<'a>,
+        after: Option<&'a NodeRef>,
+        limit: usize,
+    ) -> StoreFut<'a, Vec<StoredNode>> {
+        let by_number = |condition: &str| format!("{condition} AND number > $2 ORDER BY number");
+        let (condition, more) = match filter {
+            NodeFilter::Named(service, name) => {
+                ("service = $3 AND name = $4".into(), vec![text(service), text(name)])
+            }
+            NodeFilter::OfService(service) => (
+                "service = $3 AND name > $4 ORDER BY name".into(),
+                vec![text(service), text(after.map_or("", |after| &after.name))],
+            ),
+            NodeFilter::OfAccount(account) => (by_number("account = $3"), vec![Number(account.0)]),
+            NodeFilter::RelatedTo(jid) => (
+                by_number("number IN (SELECT node FROM pubsub_entity WHERE bare = $3 AND node > $2)"),
+                vec![text(jid)],
+            ),
+            NodeFilter::Expiring => (by_number("expires = 1"), vec![]),
+            NodeFilter::PublishedSince(time) => (
+                by_number("number IN (SELECT node FROM pubsub_item WHERE published >= $3)"),
+                vec![Number(time)],
+            ),
+            NodeFilter::PublishedFor(time, services, jid) => {
+                let condition = format!(
+                    "number IN (SELECT number FROM pubsub_node WHERE service {} UNION SELECT node FROM pubsub_entity WHERE bare = $5)
+                    AND (SELECT published FROM pubsub_item WHERE node = number ORDER BY sequence DESC LIMIT 1) >= $3",
+                    (S::DIALECT.one_of)("$4")
+                );
+                (by_number(&condition), vec![Number(time), list(services), text(jid)])
+            }
+        };
+        let values =
+            [limit as u64, after.map_or(0, |after| after.number)].map(Number).into_iter().chain(more);
+        read(
+            &self.0,
+            format!("SELECT {COUNTERS}, {NODE} FROM pubsub_node n WHERE {condition} LIMIT $1"),
+            values.collect(),
+            node,
+        )
+    }
+
+    fn find_items<'a>(&'a self, filter: ItemFilter<'a>) -> StoreFut<'a, Vec<PubsubItem>> {
+        let payload = if filter.with_payloads { ", payload" } else { "" };
+        let direction = if filter.newest { "DESC" } else { "" };
+        // `+ 0` keeps the planner from a column's index.
+        let (ids, sequence) = match filter.ids {
+            Some(_) => (format!("AND id {}", (S::DIALECT.one_of)("$6")), "sequence + 0"),
+            None => (String::new(), "sequence"),
+        };
+        let sql = format!(
+            "SELECT {ITEM}{payload} FROM pubsub_item i WHERE node = $1 {ids} AND {sequence} > $2 AND {sequence} < $3
+            AND published + 0 >= $4 ORDER BY {sequence} {direction} LIMIT $5"
+        );
+        let values = [filter.node, filter.after, filter.before, filter.since, filter.limit].map(Number);
+        let values = values.into_iter().chain(filter.ids.map(list)).collect();
+        Box::pin(async move {
+            let mut items = read(&self.0, sql, values, item).await?;
+            items.sort_by_key(|item| item.sequence);
+            Ok(items)
+        })
+    }
+
+    fn count_items(&self, node: u64, since: Millis, before: u64) -> StoreFut<'_, u64> {
+        let sql =
+            "SELECT count(*) FROM pubsub_item WHERE node = $1 AND published + 0 >= $2 AND sequence < $3";
+        let rows = self.0.rows(sql.into(), [node, since, before].map(Number).into());
+        Box::pin(async { Ok(rows.await?.first_mut().map_or(0, SqlRow::number)) })
+    }
+
+    fn last_items<'a>(
+        &'a self,
+        services: &'a [BareJid],
+        limit: usize,
+    ) -> StoreFut<'a, Vec<(StoredNode, PubsubItem)>> {
+        let sql = format!(
+            "SELECT {COUNTERS}, {NODE}, {ITEM}, CASE WHEN i.bytes <= {SMALL_ITEM_BYTES} THEN payload END
+            FROM pubsub_node n CROSS JOIN pubsub_item i WHERE service {} AND sends_last = 1 AND i.node = number
+            AND i.sequence = (SELECT max(sequence) FROM pubsub_item WHERE node = number) LIMIT $2",
+            (S::DIALECT.one_of)("$1")
+        );
+        read(&self.0, sql, vec![list(services), Number(limit as u64)], |row| Some((node(row)?, item(row)?)))
+    }
+
+    fn subscriptions<'a>(&'a self, node: u64, of: Option<&'a BareJid>) -> StoreFut<'a, Vec<(Jid, String)>> {
+        let condition = if of.is_some() { "bare = $2 AND relation + 0 = 1" } else { "relation = 1" };
+        let sql =
+            format!("SELECT jid, state FROM pubsub_entity WHERE node = $1 AND {condition} ORDER BY jid");
+        let values = [Number(node)].into_iter().chain(of.map(text)).collect();
+        read(&self.0, sql, values, |row| Some((Jid::parse_stored(&row.text()).ok()?, row.text())))
+    }
+
+    fn hidden_from<'a>(&'a self, accounts: &'a [BareJid], viewer: &'a Jid) -> StoreFut<'a, Vec<BareJid>> {
+        let sql = format!(
+            "SELECT value FROM {} WHERE (SELECT (
+                SELECT 1 FROM roster WHERE owner = number AND contact = $2 AND subscription IN ('from', 'both')
+                AND (SELECT count(*) FROM blocked b WHERE b.owner = number AND b.jid IN ($2, $3, $4)) = 0
+            ) FROM account WHERE jid = value) IS NULL",
+            (S::DIALECT.table_of)("$1")
+        );
+        let values = vec![list(accounts), text(viewer.bare_str()), text(viewer), text(viewer.domain())];
+        read(&self.0, sql, values, |row| BareJid::parse_stored(&row.text()).ok())
+    }
+}
+
+fn read<T: 'static>(
+    store: &impl SqlReader,
+    sql: String,
+    values: Vec<SqlValue>,
+    parse: fn(&mut SqlRow) -> Option<T>,
+) -> StoreFut<'_, Vec<T>> {
+    Box::pin(async move {
+        let parsed: Option<Vec<T>> = store.rows(sql, values).await?.iter_mut().map(parse).collect();
+        parsed.ok_or_else(|| StoreError::Damaged("an address in the tables of PubSub cannot be read".into()))
+    })
+}
+
+pub(super) fn counters(row: &mut SqlRow) -> NodeCounters {
+    let [sequence, audience, items, subscribers, bytes] = [(); 5].map(|()| row.number());
+    NodeCounters { sequence, audience, items, subscribers, bytes }
+}
+
+fn node(row: &mut SqlRow) -> Option<StoredNode> {
+    let counters = counters(row);
+    let at = NodeRef {
+        service: BareJid::parse_stored(&row.text()).ok()?,
+        name: row.text(),
+        number: row.number(),
+        version: row.number(),
+        account: Some(AccountNumber(row.number())).filter(|account| account.0 > 0),
+    };
+    let config = row.text();
+    let pairs = row.text();
+    let mut affiliations = Vec::new();
+    let mut words = pairs.split(' ');
+    while let Some((jid, state)) = words.next().zip(words.next()) {
+        affiliations.push((BareJid::parse_stored(jid).ok()?, state.to_owned()));
+    }
+    Some(StoredNode { at, counters, config, affiliations })
+}
+
+fn item(row: &mut SqlRow) -> Option<PubsubItem> {
+    Some(PubsubItem {
+        id: row.text(),
+        sequence: row.number(),
+        published: row.number(),
+        publisher: row.text(),
+        bytes: row.number(),
+        payload: row.blob(),
+    })
+}

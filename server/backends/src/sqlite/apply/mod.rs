@@ -1,0 +1,262 @@
+//! One write, applied inside the transaction of its commit.
+//!
+//! Each function reads and refuses before it changes anything: a refused write leaves the others of its
+//! commit alone, without a savepoint.
+
+mod accounts;
+mod cold;
+mod files;
+mod items;
+mod messages;
+mod rooms;
+mod roster;
+pub mod sides;
+
+use meerkat_base::time::Millis;
+use meerkat_storage::outbox::AccountEvent;
+use meerkat_storage::{AccountNumber, Finish, MessageId, StoreError, Write, Written};
+use sqlx::SqliteConnection;
+use xmpp_core::BareJid;
+
+use super::delete::{clear_cold, purge};
+use super::failure::{Failure, Named};
+use super::logouts::{self, Logout};
+use super::outbox::{self, Events};
+use super::schema;
+use super::writer::time;
+use crate::sql::pubsub;
+use sides::Sides;
+
+/// A write of the server, or one of the store's own.
+pub enum Change {
+    Write(Box<Write>),
+    /// The secret that is there stands.
+    ShareSecret {
+        name: String,
+        proposed: Vec<u8>,
+    },
+    /// Can anything be written?
+    Probe,
+    /// Somebody searches by words. It is done before the commit.
+    FindText,
+    /// Gives entries to what came before then, where it lies in the tail. It is done before the commit.
+    IndexOld(Millis),
+    /// Deletes entries of archives that are in files, of so many messages.
+    ClearCold {
+        after: MessageId,
+        up_to: MessageId,
+        limit: u32,
+    },
+    /// Ends the time in which an older server may have the file again.
+    FinishSchema(Finish),
+}
+
+impl Change {
+    /// Asks for what is done before the commit, and for nothing in it.
+    pub fn only_asks(&self) -> bool {
+        matches!(self, Change::Probe | Change::FindText | Change::IndexOld(_))
+    }
+
+    /// Up to which time what the tail has is to get entries.
+    pub fn looks_before(&self) -> Option<Millis> {
+        match self {
+            Change::IndexOld(before) => Some(*before),
+            _ => self.purges_before(),
+        }
+    }
+
+    /// The time before which it deletes from an archive, if it does.
+    pub fn purges_before(&self) -> Option<Millis> {
+        match self {
+            Change::Write(write) => match **write {
+                Write::PurgeArchive { before, .. } => Some(before),
+                _ => None,
+            },
+            _ => None,
+        }
+    }
+
+    /// What the event stream learns of it, once it is done.
+    pub fn event(&self, now: Millis) -> Option<AccountEvent> {
+        match self {
+            Change::Write(write) => AccountEvent::of(write, now),
+            _ => None,
+        }
+    }
+
+    /// The two accounts of a subscription.
+    fn subscribes(&self) -> Option<[&BareJid; 2]> {
+        match self {
+            Change::Write(write) => match &**write {
+                Write::Subscribe { from, to, .. } => Some([from, to]),
+                _ => None,
+            },
+            _ => None,
+        }
+    }
+
+    pub fn removes_account(&self) -> bool {
+        matches!(self, Change::Write(write) if write.removes_account())
+    }
+}
+
+/// All changes of a commit, in their order. `removed` gets the accounts that go with it.
+pub async fn apply(
+    connection: &mut SqliteConnection,
+    named: &Named,
+    changes: Vec<Change>,
+    removed: &mut Vec<AccountNumber>,
+    events: &mut Events,
+) -> Result<Vec<Result<Written, StoreError>>, sqlx::Error> {
+    let mut outcomes = Vec::with_capacity(changes.len());
+    let mut sides = Sides::default();
+    let mut changes = changes.into_iter();
+    while let Some(change) = changes.next() {
+        match change.subscribes() {
+            // Subscriptions that follow each other share what they read, and what they write.
+            Some(first) if sides.is_empty() => {
+                let others = changes.as_slice().iter().map_while(Change::subscribes);
+                let pairs: Vec<[&BareJid; 2]> = std::iter::once(first).chain(others).collect();
+                sides = Sides::of(connection, named, &pairs).await?;
+            }
+            Some(_) => {}
+            None => std::mem::take(&mut sides).write_back(connection).await?,
+        }
+        let event = change.event(time());
+        outcomes.push(match apply_one(connection, named, change, &mut sides, removed).await {
+            Ok(written) => {
+                events.account(event);
+                Ok(written)
+            }
+            Err(Failure::Refused(error)) => Err(error),
+            Err(Failure::Broken(error)) => return Err(error),
+        });
+    }
+    sides.write_back(connection).await?;
+    Ok(outcomes)
+}
+
+/// `sides` has what a subscription concerns, and writes it back later.
+async fn apply_one(
+    connection: &mut SqliteConnection,
+    named: &Named,
+    change: Change,
+    sides: &mut Sides,
+    removed: &mut Vec<AccountNumber>,
+) -> Result<Written, Failure> {
+    match change {
+        Change::Write(write) => apply_write(connection, named, *write, sides, removed).await,
+        Change::ShareSecret { name, proposed } => {
+            let share = sqlx::query("INSERT OR IGNORE INTO shared_secret (name, value) VALUES (?, ?)");
+            share.bind(name).bind(proposed).execute(connection).await?;
+            Ok(Written::Done)
+        }
+        Change::FindText | Change::IndexOld(_) => Ok(Written::Done),
+        Change::ClearCold { after, up_to, limit } => Ok(clear_cold(connection, after, up_to, limit).await?),
+        Change::Probe => {
+            schema::probe(connection).await?;
+            Ok(Written::Done)
+        }
+        // It takes back what it did where it fails: others of the commit are not concerned.
+        Change::FinishSchema(when) => match schema::finish(connection, when).await {
+            Ok(()) => Ok(Written::Done),
+            Err(error) => Err(Failure::Refused(named.error(&error))),
+        },
+    }
+}
+
+/// What is done under a lease comes without it, once that is checked.
+async fn apply_write(
+    connection: &mut SqliteConnection,
+    named: &Named,
+    write: Write,
+    sides: &mut Sides,
+    removed: &mut Vec<AccountNumber>,
+) -> Result<Written, Failure> {
+    match write {
+        Write::CreateAccount { jid, secrets, time, roster_epoch } => {
+            accounts::create(connection, jid, secrets, time, roster_epoch).await
+        }
+        Write::SetSecrets { jid, secrets } => {
+            let owner = accounts::number(connection, &jid).await?;
+            accounts::set_secrets(connection, owner, secrets).await
+        }
+        Write::SwapSecrets { jid, expected, secrets } => {
+            accounts::swap_secrets(connection, &jid, expected, secrets).await
+        }
+        Write::SetBan { jid, reason } => accounts::set_ban(connection, &jid, reason).await,
+        Write::RemoveAccount { jid } => {
+            let (owner, effects) = accounts::remove(connection, named, jid).await?;
+            removed.push(owner);
+            Ok(Written::Effects(effects, Vec::new()))
+        }
+        Write::SetLastLogout { owner, time, status } => {
+            let gone = logouts::write(connection, &[Logout { owner, time, status }]).await?;
+            if gone.is_empty() { Ok(Written::Done) } else { Err(StoreError::no_owner(owner).into()) }
+        }
+        Write::SetRosterItem { owner, contact, name, groups, limit } => {
+            roster::set(connection, named, owner, contact, (name, groups), limit).await
+        }
+        Write::PutRosterItem { owner, item, limit } => {
+            roster::put(connection, named, owner, item, limit).await
+        }
+        Write::RemoveRosterItem { owner, contact, contact_is_local } => {
+            roster::remove(connection, named, owner, (contact, contact_is_local)).await
+        }
+        Write::Subscribe { from, to, verb, from_is_local, to_is_local, stanza, limits } => {
+            let (from, to) = ((from, from_is_local), (to, to_is_local));
+            let mut pair = sides.pair(connection, from, to, limits).await?;
+            let effects = pair.send(verb, &stanza)?;
+            let written = pair.written(effects);
+            sides.put_back(pair);
+            Ok(written)
+        }
+        Write::Block { owner, jids, limit } => items::block(connection, named, owner, jids, limit).await,
+        Write::Unblock { owner, jids } => items::unblock(connection, named, owner, jids).await,
+        Write::SetItem { owner, collection, key, value, limit_bytes } => {
+            items::set(connection, owner, (&collection, &key), &value, limit_bytes).await
+        }
+        Write::RemoveItem { owner, collection, key } => {
+            items::remove(connection, owner, (&collection, &key)).await
+        }
+        Write::SwapItem { owner, collection, key, expected, value, limit_bytes } => {
+            items::expect(connection, owner, (&collection, &key), expected.as_deref()).await?;
+            match value {
+                Some(value) => items::set(connection, owner, (&collection, &key), &value, limit_bytes).await,
+                None => items::remove(connection, owner, (&collection, &key)).await,
+            }
+        }
+        Write::SetSharedItem { collection, key, value, limit } => {
+            items::set_shared(connection, &collection, &key, &value, limit).await
+        }
+        Write::SwapSharedItem { collection, key, expected, value } => {
+            items::swap_shared(connection, &collection, &key, expected.as_deref(), &value).await
+        }
+        Write::PurgeArchive { owner, before, limit } => {
+            Ok(Written::Dropped(purge(connection, owner, before, limit).await?))
+        }
+        Write::GrantFile { file, quota } => files::grant(connection, file, quota).await,
+        Write::StoreFile { name, blob, media_type } => {
+            files::store(connection, &name, &blob, media_type).await
+        }
+        Write::RemoveFile { name } => files::remove(connection, &name).await,
+        Write::ConfirmEvents { places } => outbox::confirm(connection, &places).await,
+        Write::DiscardEvents { bytes, before, limit } => {
+            outbox::discard(connection, bytes, before, limit).await
+        }
+        Write::Retract { id, tombstone, .. } => messages::replace(connection, id, &tombstone).await,
+        Write::Room(write) => rooms::apply(connection, named, write, removed).await,
+        Write::Pubsub(write) => pubsub::apply(connection, write).await,
+        Write::Cold(change) => cold::apply(connection, change).await,
+        Write::Under { lease, .. } => Err(StoreError::lease_lost(lease.job.name()).into()),
+    }
+}
+
+/// Refuses for an owner whose account is gone.
+async fn exists(connection: &mut SqliteConnection, owner: AccountNumber) -> Result<(), Failure> {
+    let found: Option<i64> = sqlx::query_scalar("SELECT number FROM account WHERE number = ?")
+        .bind(owner.0 as i64)
+        .fetch_optional(connection)
+        .await?;
+    found.map(|_| ()).ok_or(Failure::Refused(StoreError::no_owner(owner)))
+}

@@ -1,0 +1,80 @@
+//! Rosters: one side's items, and what a subscription does to two of them.
+
+use meerkat_storage::{AccountNumber, RosterItem, RosterLimits, StoreError, Written};
+use sqlx::SqliteConnection;
+use xmpp_core::BareJid;
+
+use super::sides::{Sides, counts};
+use crate::sqlite::failure::{Failure, Named};
+use crate::sqlite::read::contact as address;
+
+/// A client's roster set.
+pub async fn set(
+    connection: &mut SqliteConnection,
+    named: &Named,
+    owner: AccountNumber,
+    contact: BareJid,
+    (name, groups): (String, Vec<String>),
+    limit: u32,
+) -> Result<Written, Failure> {
+    list(connection, named, owner, contact.clone(), limit, |before| {
+        let item = before.unwrap_or_else(|| RosterItem::unlisted(contact));
+        RosterItem { name, groups, ..item }
+    })
+    .await
+}
+
+/// The operator's hand.
+pub async fn put(
+    connection: &mut SqliteConnection,
+    named: &Named,
+    owner: AccountNumber,
+    item: RosterItem,
+    limit: u32,
+) -> Result<Written, Failure> {
+    list(connection, named, owner, item.contact.clone(), limit, |before| {
+        item.put_by_hand(before.and_then(|item| item.request))
+    })
+    .await
+}
+
+/// `item` makes the new item of what there is.
+async fn list(
+    connection: &mut SqliteConnection,
+    named: &Named,
+    owner: AccountNumber,
+    contact: BareJid,
+    limit: u32,
+    item: impl FnOnce(Option<RosterItem>) -> RosterItem,
+) -> Result<Written, Failure> {
+    let jid: Option<String> = sqlx::query_scalar("SELECT jid FROM account WHERE number = ?")
+        .bind(owner.0 as i64)
+        .fetch_optional(&mut *connection)
+        .await?;
+    let jid = address(&jid.ok_or_else(|| StoreError::no_owner(owner))?, named)?;
+    let mut sides = Sides::of(connection, named, &[[&jid, &contact]]).await?;
+    let before = sides.item(&jid, &contact)?;
+    let is_listed = before.as_ref().is_some_and(|item| item.listed);
+    if !is_listed && limit < u32::MAX && counts(connection, owner).await?.0 >= limit {
+        return Err(StoreError::roster_full(limit).into());
+    }
+    let item = RosterItem { listed: true, ..item(before) };
+    let version = sides.put(&jid, item.clone())?;
+    sides.write_back(connection).await?;
+    Ok(Written::Item(item, version))
+}
+
+pub async fn remove(
+    connection: &mut SqliteConnection,
+    named: &Named,
+    owner: BareJid,
+    contact: (BareJid, bool),
+) -> Result<Written, Failure> {
+    let mut sides = Sides::of(connection, named, &[[&owner, &contact.0]]).await?;
+    let mut pair = sides.pair(connection, (owner, true), contact, RosterLimits::NONE).await?;
+    let effects = pair.remove()?;
+    let written = pair.written(effects);
+    sides.put_back(pair);
+    sides.write_back(connection).await?;
+    Ok(written)
+}

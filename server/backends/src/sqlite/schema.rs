@@ -1,0 +1,203 @@
+//! The schema: embedded, numbered, and only ever added to (`backends/sql/migrations.rs` says how). A file has one server at a time;
+//! of which release it is may change with every start.
+
+use std::path::Path;
+use std::time::Duration;
+
+use meerkat_base::time::Millis;
+use meerkat_storage::{Finish, SchemaStatus, StoreError, StoreFut, Upgrade};
+use sqlx::{AssertSqlSafe, Connection, SqliteConnection};
+use xmpp_core::date::parse_utc;
+
+use super::Sqlite;
+use super::apply::Change;
+use super::failure::Named;
+use crate::sql::migrations::{Step, Steps, refuse_newer};
+
+/// The schema. What was released is never changed.
+pub static STEPS: Steps = Steps {
+    released: [
+        include_str!("migrations/0001.sql"),
+        include_str!("migrations/0002.sql"),
+        include_str!("migrations/0003.sql"),
+        include_str!("migrations/0004.sql"),
+        include_str!("migrations/0005.sql"),
+        include_str!("migrations/0006.sql"),
+        include_str!("migrations/0007.sql"),
+        include_str!("migrations/0008.sql"),
+        include_str!("migrations/0009.sql"),
+    ],
+    later: &[
+        Step { adds: include_str!("migrations/0010.sql"), finish: "" },
+        Step { adds: include_str!("migrations/0011.sql"), finish: "" },
+        Step { adds: include_str!("migrations/0012.sql"), finish: "" },
+        Step { adds: include_str!("migrations/0013.sql"), finish: "" },
+        Step { adds: include_str!("migrations/0014.sql"), finish: "" },
+        Step { adds: include_str!("migrations/0015.sql"), finish: "" },
+    ],
+};
+
+/// "MkDB": that the file is one of ours.
+pub const APPLICATION_ID: i64 = 0x4d6b_4442;
+
+/// `priv/sqlite.sql`: the newest schema, for `sqlite3`. A file made with it is one of ours.
+pub fn schema() -> String {
+    let mut sql = String::from(
+        "-- Meerkat's schema for SQLite: sqlite3 meerkat.db <sqlite.sql\n\
+         -- The server makes and updates its tables by itself; this is for whoever would rather do it by hand.\n\
+         -- Generated from server/backends/src/sqlite/migrations: do not change it here.\n\nBEGIN;\n\n",
+    );
+    STEPS.whole().for_each(|part| sql.push_str(part));
+    sql.push_str(&format!("\n{}\nCOMMIT;\n", first_version()));
+    sql
+}
+
+/// Of a new file, which begins finished.
+fn first_version() -> String {
+    let newest = STEPS.newest();
+    format!("UPDATE meerkat_schema SET prepared = {newest}, knows = {newest};\n{};", marks(newest))
+}
+
+fn marks(version: u32) -> String {
+    format!("PRAGMA application_id = {APPLICATION_ID}; PRAGMA user_version = {version}")
+}
+
+/// How far a file's schema is. It is left as it is.
+pub async fn look(connection: &mut SqliteConnection) -> Result<SchemaStatus, sqlx::Error> {
+    let (version, has_steps): (i64, bool) = sqlx::query_as(
+        "SELECT user_version, EXISTS (SELECT 1 FROM sqlite_schema WHERE name = 'meerkat_schema')
+         FROM pragma_user_version",
+    )
+    .fetch_one(&mut *connection)
+    .await?;
+    let mut prepared = version;
+    if has_steps {
+        prepared = sqlx::query_scalar("SELECT prepared FROM meerkat_schema").fetch_one(connection).await?;
+    }
+    Ok(STEPS.status(version, prepared))
+}
+
+/// Makes the tables of a new file, and the additive part of each step that an older one has not. Refuses one that a newer
+/// Meerkat finished.
+pub async fn migrate(
+    connection: &mut SqliteConnection,
+    path: &Path,
+    named: &Named,
+) -> Result<(), StoreError> {
+    let error = |error: sqlx::Error| named.error(&error);
+    let found = look(connection).await.map_err(error)?;
+    refuse_newer(found, &path.display().to_string())?;
+    let SchemaStatus { version, newest, .. } = found;
+    if version == 0 {
+        let whole: Vec<&str> = STEPS.whole().collect();
+        change(connection, &whole, first_version()).await.map_err(error)?;
+        tracing::info!(path = %path.display(), version = newest, "The database has its schema");
+    }
+    for (version, sql) in STEPS.released_after(version).filter(|_| version > 0) {
+        change(connection, &[sql], marks(version)).await.map_err(error)?;
+        tracing::info!(path = %path.display(), version, "The database has its new schema");
+    }
+    let prepared = look(connection).await.map_err(error)?.prepared;
+    for version in prepared + 1..=newest {
+        let Some(step) = STEPS.get(version) else { continue };
+        let note = format!("UPDATE meerkat_schema SET prepared = {version}, since = {NOW}");
+        change(connection, &[step.adds], note).await.map_err(error)?;
+        tracing::info!(path = %path.display(), version, "the database is prepared for this version's schema");
+    }
+    register(connection).await.map_err(error)
+}
+
+/// As the file has times.
+const NOW: &str = "strftime('%Y-%m-%dT%H:%M:%fZ', 'now')";
+const HOUR_AGO: &str = "strftime('%Y-%m-%dT%H:%M:%fZ', 'now', '-1 hour')";
+
+/// All of it or nothing.
+async fn change(connection: &mut SqliteConnection, parts: &[&str], note: String) -> Result<(), sqlx::Error> {
+    let mut transaction = connection.begin_with("BEGIN IMMEDIATE").await?;
+    for sql in parts.iter().map(|sql| (*sql).to_owned()).chain([note]) {
+        sqlx::raw_sql(AssertSqlSafe(sql)).execute(&mut *transaction).await?;
+    }
+    transaction.commit().await
+}
+
+/// Who opens the file knows this. Where another had it since who did not, or nobody had it for an hour, the time begins
+/// anew after which it may be finished.
+async fn register(connection: &mut SqliteConnection) -> Result<(), sqlx::Error> {
+    let sql = format!(
+        "UPDATE meerkat_schema SET knows = {newest}, probed = (SELECT probed FROM progress),
+             since = iif(knows >= {newest} AND probed IS (SELECT probed FROM progress)
+                 AND coalesce(probed, since) > {HOUR_AGO}, since, {NOW})",
+        newest = STEPS.newest()
+    );
+    sqlx::raw_sql(AssertSqlSafe(sql)).execute(connection).await.map(|_| ())
+}
+
+/// Notes that the file can be written, and that whoever does so knows the steps.
+pub async fn probe(connection: &mut SqliteConnection) -> Result<(), sqlx::Error> {
+    let sql = format!(
+        "UPDATE progress SET probed = {NOW};
+         UPDATE meerkat_schema SET probed = (SELECT probed FROM progress)"
+    );
+    sqlx::raw_sql(AssertSqlSafe(sql)).execute(connection).await.map(|_| ())
+}
+
+/// Finishes what is prepared, where it is time. Within the writer's transaction or on its own.
+pub async fn finish(connection: &mut SqliteConnection, when: Finish) -> Result<(), sqlx::Error> {
+    let schema = look(connection).await?;
+    if let Finish::After(time) = when
+        && !is_new_for(connection, time).await?
+    {
+        return Ok(());
+    }
+    for version in schema.version + 1..=schema.newest.min(schema.prepared) {
+        let Some(step) = STEPS.get(version) else { continue };
+        // A savepoint, where there is a transaction.
+        let mut transaction = connection.begin().await?;
+        let finished = async {
+            if !step.finish.is_empty() {
+                sqlx::raw_sql(step.finish).execute(&mut *transaction).await?;
+            }
+            sqlx::raw_sql(AssertSqlSafe(marks(version))).execute(&mut *transaction).await
+        };
+        if let Err(error) = finished.await {
+            transaction.rollback().await?;
+            return Err(error);
+        }
+        transaction.commit().await?;
+        tracing::info!(version, "the schema is finished: older servers are refused");
+    }
+    Ok(())
+}
+
+async fn is_new_for(connection: &mut SqliteConnection, time: Duration) -> Result<bool, sqlx::Error> {
+    let (now, since) = (super::writer::time(), new_since(connection).await?);
+    Ok(since.is_some_and(|since| u128::from(now.saturating_sub(since)) >= time.as_millis()))
+}
+
+/// From when on every server has known what is prepared.
+pub async fn new_since(connection: &mut SqliteConnection) -> Result<Option<Millis>, sqlx::Error> {
+    let since: String = sqlx::query_scalar("SELECT since FROM meerkat_schema").fetch_one(connection).await?;
+    Ok(parse_utc(&since))
+}
+
+impl Upgrade for Sqlite {
+    fn schema<'a>(&'a self) -> StoreFut<'a, SchemaStatus> {
+        Box::pin(async {
+            let sql = "SELECT user_version, prepared FROM pragma_user_version, meerkat_schema";
+            let row: Option<(i64, i64)> = self.one(sqlx::query_as(sql)).await?;
+            let (version, prepared) = row.ok_or_else(|| self.named.damaged("no schema is noted"))?;
+            Ok(STEPS.status(version, prepared))
+        })
+    }
+
+    fn finish_schema<'a>(&'a self, when: Finish) -> StoreFut<'a, SchemaStatus> {
+        Box::pin(async move {
+            let schema = self.schema().await?;
+            if schema.is_finished() {
+                return Ok(schema);
+            }
+            self.change(Change::FinishSchema(when)).await?;
+            self.schema().await
+        })
+    }
+}

@@ -1,0 +1,99 @@
+//! The file: private, of one server, ours, not newer than we are, and whole.
+
+use std::os::unix::fs::PermissionsExt;
+
+use super::*;
+use crate::sqlite::open::suffixed;
+
+#[tokio::test]
+async fn nobody_else_reads_it() {
+    let place = TestFolder::new();
+    // One that was copied carelessly is made private again.
+    std::fs::write(place.path(), b"").expect("writes");
+    std::fs::set_permissions(place.path(), std::fs::Permissions::from_mode(0o644)).expect("sets");
+    let store = place.open().await;
+    account(&store, "romeo@example.com").await;
+    for suffix in ["", "-wal", "-shm", ".lock"] {
+        let metadata = suffixed(&place.path(), suffix).metadata().expect("it is there");
+        assert_eq!(metadata.permissions().mode() & 0o777, 0o600, "meerkat.db{suffix}");
+    }
+}
+
+#[tokio::test]
+async fn a_folder_that_is_not_there_is_made() {
+    let place = TestFolder::new();
+    let path = place.folder.path().join("a/b/meerkat.db");
+    Sqlite::open(Options::new(&path)).await.expect("opens").close().await;
+    let mode = path.parent().expect("a folder").metadata().expect("it is there").permissions().mode();
+    assert_eq!(mode & 0o777, 0o700);
+}
+
+#[tokio::test]
+async fn it_serves_one_server_at_a_time() {
+    let place = TestFolder::new();
+    let store = place.open().await;
+    let StoreError::Unavailable(sentence) = place.refusal().await else { panic!("another error") };
+    assert!(sentence.contains(&format!("process {} serves", std::process::id())), "{sentence}");
+    assert!(sentence.contains("meerkat.db") && sentence.contains("storage.sqlite.path"), "{sentence}");
+    store.close().await;
+    place.open().await.close().await;
+}
+
+#[tokio::test]
+async fn a_newer_schema_is_not_touched() {
+    let place = TestFolder::new();
+    place.open().await.close().await;
+    place.sql("PRAGMA user_version = 999").await;
+    let StoreError::Unavailable(sentence) = place.refusal().await else { panic!("another error") };
+    assert!(sentence.contains("schema 999") && sentence.contains("newer"), "{sentence}");
+    assert_eq!(place.sql("PRAGMA user_version").await, 999);
+}
+
+#[tokio::test]
+async fn an_upgrade_that_is_cut_off_leaves_the_file_to_the_release_before() {
+    let place = TestFolder::new();
+    std::fs::write(place.path(), b"").expect("writes");
+    let released = format!(
+        "BEGIN; {} PRAGMA application_id = 0x4d6b4442; PRAGMA user_version = 9; COMMIT; VACUUM",
+        STEPS.released.concat()
+    );
+    place.sql(&released).await;
+    // Not one table more has room.
+    let max_bytes = Some(place.sql("PRAGMA page_count").await as u64 * 4096);
+    let refused = Sqlite::open(Options { max_bytes, ..Options::new(place.path()) }).await.map(|_| ());
+    assert!(matches!(refused, Err(StoreError::Full(_))), "{refused:?}");
+    assert_eq!(place.sql("PRAGMA user_version").await, 9);
+    assert_eq!(place.sql("SELECT count(*) FROM sqlite_schema WHERE name = 'meerkat_schema'").await, 0);
+    let schema = place.open().await.schema().await.expect("reads");
+    assert_eq!((schema.version, schema.prepared), (9, schema.newest));
+}
+
+#[tokio::test]
+async fn a_database_of_somebody_else_is_not_touched() {
+    let place = TestFolder::new();
+    std::fs::write(place.path(), b"").expect("writes");
+    place.sql("CREATE TABLE cookies (id)").await;
+    let StoreError::Unavailable(sentence) = place.refusal().await else { panic!("another error") };
+    assert!(sentence.contains("another program"), "{sentence}");
+    assert_eq!(place.sql("SELECT count(*) FROM sqlite_schema").await, 1);
+}
+
+#[tokio::test]
+async fn what_is_no_database_is_said_to_be_damaged() {
+    let place = TestFolder::new();
+    std::fs::write(place.path(), "Two households, both alike in dignity. ".repeat(200)).expect("writes");
+    let StoreError::Damaged(sentence) = place.refusal().await else { panic!("another error") };
+    assert!(sentence.contains("meerkat.db") && sentence.contains("backup"), "{sentence}");
+}
+
+#[tokio::test]
+async fn times_are_utc_for_who_looks_into_the_file() {
+    let place = TestFolder::new();
+    let store = place.open().await;
+    let romeo = account(&store, "romeo@example.com").await;
+    save(&store, romeo, 0..1).await;
+    store.close().await;
+    let written = "SELECT count(*) FROM message JOIN account WHERE time = '1970-01-01T00:00:00.001Z'
+                   AND created = time";
+    assert_eq!(place.sql(written).await, 1);
+}

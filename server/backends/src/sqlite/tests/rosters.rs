@@ -1,0 +1,57 @@
+//! What a change of a roster costs, in steps of SQLite's own: they are the same each time, and each row that is looked at is
+//! some of them.
+
+use std::sync::atomic::{AtomicU64, Ordering};
+
+use meerkat_storage::subscription::Verb;
+
+use super::*;
+use crate::sqlite::apply::apply;
+use crate::sqlite::outbox::Events;
+
+const FILL: &str = "INSERT INTO account (jid, domain, created, roster_epoch)
+        VALUES ('romeo@example.com', 'example.com', '2026-11-21T11:50:00.123Z', 7),
+               ('juliet@example.com', 'example.com', '2026-11-21T11:50:00.123Z', 7);
+    WITH RECURSIVE numbers (number) AS (SELECT 1 UNION ALL SELECT number + 1 FROM numbers WHERE number < CONTACTS)
+    INSERT INTO roster (owner, contact, name, groups, subscription, ask, approved, listed, changed)
+    SELECT account.number, 'contact' || numbers.number || '@example.com', '', '[]', 'both', 0, 0, 1, numbers.number
+    FROM account, numbers";
+
+/// A request and its approval, between two accounts that have so many contacts each.
+async fn steps(contacts: u32, limits: RosterLimits) -> u64 {
+    let place = TestFolder::new();
+    place.open().await.close().await;
+    place.sql(&FILL.replace("CONTACTS", &contacts.to_string())).await;
+    let options = Options::new(place.path());
+    let mut connection = options.connect().await.expect("connects");
+    let mut events = Events::of(&options);
+    let named = Named::new(&place.path(), Arc::new(Unwatched));
+    let steps = Arc::new(AtomicU64::new(0));
+    let counted = steps.clone();
+    let count = move || {
+        counted.fetch_add(1, Ordering::Relaxed);
+        true
+    };
+    connection.lock_handle().await.expect("a handle").set_progress_handler(1, count);
+    let (romeo, juliet) = ("romeo@example.com", "juliet@example.com");
+    for (from, verb, to) in [(romeo, Verb::Subscribe, juliet), (juliet, Verb::Subscribed, romeo)] {
+        let [from, to] = [from, to].map(|jid| BareJid::parse(jid).expect("an address"));
+        let (from_is_local, to_is_local, stanza) = (true, true, Bytes::from_static(b"<presence/>"));
+        let write = Write::Subscribe { from, to, verb, from_is_local, to_is_local, stanza, limits };
+        let changes = vec![Change::Write(Box::new(write))];
+        let done = apply(&mut connection, &named, changes, &mut Vec::new(), &mut events).await;
+        assert!(
+            matches!(&done.expect("applied")[..], [Ok(Written::Effects(effects, _))] if effects.len() > 1)
+        );
+    }
+    steps.load(Ordering::Relaxed)
+}
+
+#[tokio::test]
+async fn a_subscription_costs_the_same_whatever_the_roster() {
+    let few = steps(20, RosterLimits::NONE).await;
+    assert_eq!(steps(2_000, RosterLimits::NONE).await, few);
+    // Only near a bound each row is looked at, which shows here.
+    let limits = RosterLimits { items: 3_000, requests: 1_000 };
+    assert!(steps(2_000, limits).await > few + 2_000);
+}

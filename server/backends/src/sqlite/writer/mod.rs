@@ -1,0 +1,420 @@
+//! The one task that writes; `writer/work.rs` is what it does between two commits.
+//!
+//! It awaits one job, drains the rest, and commits them together; then one slice of its maintenance, while
+//! the next jobs gather. After an error it throws its connection away and begins with a new one, so that
+//! nothing but the cause of the error has to go.
+
+mod work;
+
+use std::pin::{Pin, pin};
+use std::sync::Arc;
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
+
+use meerkat_base::time::Millis;
+use meerkat_storage::{AccountNumber, Crowded, Draft, MessageId, Operation, Plugin, StoreError, Written};
+use parking_lot::Mutex;
+use sqlx::{Connection, SqliteConnection};
+use tokio::sync::{Notify, OwnedSemaphorePermit, mpsc, oneshot};
+use tokio::time::{Instant, Sleep, sleep_until};
+use xmpp_core::date::format_utc;
+
+use super::append::{Batch, append_events};
+use super::apply::{Change, apply};
+use super::delete::{secure_delete_fast, secure_delete_on};
+use super::failure::Named;
+use super::logouts::{Logout, Logouts};
+use super::maintenance::Maintenance;
+use super::open::{Lock, Options};
+use super::outbox::Events;
+use super::packed::{Owners, Pair};
+use super::readers::Readers;
+use super::unindexed_tail::Row;
+use super::wal::Log;
+use super::write_state::WriteState;
+
+/// A commit has at most so many jobs, messages or bytes of stanzas, and one job more.
+const COMMIT_JOBS: usize = 512;
+const COMMIT_ROWS: usize = 512;
+const COMMIT_BYTES: usize = 1 << 20;
+/// How many acknowledgements go into one note, or are deleted in one transaction.
+const ACKS: usize = 512;
+/// With so many messages a note always goes.
+const NOTE_ROWS: usize = 16;
+/// How long an acknowledgement waits for others, if no commit comes along; and maintenance after an error.
+const ACKS_WAIT: Duration = Duration::from_millis(100);
+const AFTER_ERROR: Duration = Duration::from_millis(500);
+
+pub const OLDEST_OF_TAIL: &str =
+    "SELECT time FROM message WHERE id > ? AND length(owners) > 0 ORDER BY id LIMIT 1";
+
+pub type Answer<T> = oneshot::Sender<Result<T, StoreError>>;
+
+pub enum Job {
+    Save(Saving),
+    Change {
+        change: Change,
+        answer: Answer<Written>,
+    },
+    Logout {
+        logout: Logout,
+        answer: Answer<Written>,
+    },
+    /// Writes what is noted in memory.
+    Flush {
+        answer: Answer<()>,
+    },
+    Close {
+        answer: Answer<()>,
+    },
+}
+
+pub struct Saving {
+    pub drafts: Vec<Draft>,
+    pub answer: Answer<Vec<MessageId>>,
+    /// The bytes of the drafts, given back when they are committed.
+    pub room: OwnedSemaphorePermit,
+}
+
+pub struct Writer {
+    pub options: Options,
+    pub named: Named,
+    /// `None` after an error, until it is made anew.
+    pub connection: Option<SqliteConnection>,
+    pub readers: Arc<Readers>,
+    pub jobs: mpsc::Receiver<Job>,
+    pub state: Arc<Mutex<WriteState>>,
+    pub due: Arc<Notify>,
+    /// The id of the next message. It never goes back: not after an error, not by deletion (the rows past
+    /// the indexed id are never deleted, and a start goes on behind both).
+    pub next: MessageId,
+    pub maintenance: Maintenance,
+    pub log: Log,
+    pub logouts: Logouts,
+    pub acks_at: Option<Instant>,
+    /// Why the latest commit failed, if it did.
+    pub failed: Option<StoreError>,
+    /// Maintenance failed: none until then.
+    pub pause: Option<Instant>,
+    /// Until the file is closed.
+    pub lock: Option<Lock>,
+}
+
+/// What one commit is made of.
+#[derive(Default)]
+struct Gathered {
+    savings: Vec<Saving>,
+    changes: Vec<Change>,
+    answers: Vec<Answer<Written>>,
+    flushes: Vec<Answer<()>>,
+    close: Option<Answer<()>>,
+}
+
+/// The writer's next step.
+enum Next {
+    Job(Job),
+    /// Work between commits is due.
+    Maintenance,
+    /// The store is gone.
+    Closed,
+}
+
+impl Writer {
+    pub async fn run(mut self) {
+        let mut close = None;
+        // One for all its life: each that is made anew, and is due sooner than all others, wakes the runtime.
+        let mut timer = pin!(sleep_until(Instant::now()));
+        while close.is_none() {
+            match self.next(timer.as_mut()).await {
+                Next::Job(job) => {
+                    let mut gathered = self.gather(job);
+                    close = gathered.close.take();
+                    let flushes = std::mem::take(&mut gathered.flushes);
+                    self.commit(gathered).await;
+                    if !flushes.is_empty() {
+                        let flushed = self.write_noted().await;
+                        flushes.into_iter().for_each(|answer| answer_with(answer, flushed.clone()));
+                    }
+                }
+                Next::Maintenance => {}
+                Next::Closed => break,
+            }
+            if self.logouts.due().is_some_and(|due| due <= Instant::now()) {
+                self.write_logouts().await;
+            }
+            if let Err(error) = self.work().await {
+                tracing::debug!(%error, "The store's maintenance has to wait");
+                self.log.failed(&error);
+                self.connection = None;
+                self.pause = Some(Instant::now() + AFTER_ERROR);
+            }
+        }
+        self.finish().await;
+        if let Some(close) = close {
+            let _ = close.send(Ok(()));
+        }
+    }
+
+    async fn next(&mut self, mut timer: Pin<&mut Sleep>) -> Next {
+        let maintenance = self.maintenance.waiting(self.state.lock().tail());
+        if maintenance && self.pause.is_none() {
+            return match self.jobs.try_recv() {
+                Ok(job) => Next::Job(job),
+                Err(mpsc::error::TryRecvError::Empty) => Next::Maintenance,
+                Err(mpsc::error::TryRecvError::Disconnected) => Next::Closed,
+            };
+        }
+        let wake = match (self.acks_at, self.pause) {
+            (Some(acks), Some(pause)) => Some(acks.max(pause)),
+            (None, Some(pause)) if maintenance => Some(pause),
+            (acks, _) => acks,
+        };
+        let wake = wake.into_iter().chain(self.logouts.due()).min();
+        // It may come too soon, when nothing is due yet.
+        if let Some(wake) = wake
+            && (timer.is_elapsed() || wake < timer.deadline())
+        {
+            timer.as_mut().reset(wake);
+        }
+        tokio::select! {
+            biased;
+            job = self.jobs.recv() => job.map_or(Next::Closed, Next::Job),
+            () = self.due.notified(), if self.acks_at.is_none() => Next::Maintenance,
+            () = timer, if wake.is_some() => Next::Maintenance,
+        }
+    }
+
+    fn gather(&mut self, first: Job) -> Gathered {
+        let mut gathered = Gathered::default();
+        let (mut jobs, mut rows, mut bytes) = (0, 0, 0);
+        let mut next = Some(first);
+        while let Some(job) = next {
+            match job {
+                Job::Save(saving) => {
+                    rows += saving.drafts.len();
+                    bytes += saving.room.num_permits();
+                    gathered.savings.push(saving);
+                }
+                Job::Change { change, answer } => {
+                    gathered.changes.push(change);
+                    gathered.answers.push(answer);
+                }
+                Job::Logout { logout, answer } => self.logouts.push(logout, answer),
+                Job::Flush { answer } => gathered.flushes.push(answer),
+                Job::Close { answer } => {
+                    gathered.close = Some(answer);
+                    break;
+                }
+            }
+            jobs += 1;
+            let more = jobs < COMMIT_JOBS && rows < COMMIT_ROWS && bytes < COMMIT_BYTES;
+            next = if more { self.jobs.try_recv().ok() } else { None };
+        }
+        gathered
+    }
+
+    /// Commits all or nothing, and answers.
+    async fn commit(&mut self, gathered: Gathered) {
+        let Gathered { savings, changes, answers, .. } = gathered;
+        let savings = self.admitted(savings);
+        let mut batch = Batch::new(self.next);
+        let mut events = Events::of(&self.options);
+        let mut rows: Vec<Row> = Vec::new();
+        for draft in savings.iter().flat_map(|saving| &saving.drafts) {
+            let (id, bytes, owners) = (batch.push(draft), draft.stanza.len(), draft.owners.clone());
+            events.message(id.0 - self.next.0, draft);
+            rows.push(Row { id, bytes, owners });
+        }
+        let notes = self.add_note(&mut batch, &mut rows);
+        // Whatever becomes of the commit, its ids are not given again.
+        self.next = batch.end();
+        if rows.is_empty() && changes.is_empty() {
+            return savings.into_iter().for_each(|saving| answer_with(saving.answer, Ok(Vec::new())));
+        }
+        // That it can be written at all is asked every few seconds, and counts for nothing.
+        let asked = changes.iter().filter(|change| change.only_asks()).count();
+        let (writes, begun) = (rows.len() + changes.len() - asked, Instant::now());
+        let mut removed = Vec::new();
+        let outcomes = match self.put(batch, changes, &mut removed, &mut events).await {
+            Ok(outcomes) => outcomes,
+            Err(error) => {
+                self.options.watch.operated(Operation::SqliteCommit, begun.elapsed(), false);
+                self.state.lock().put_back_notes(notes);
+                let error = self.record_failure(&error);
+                savings.into_iter().for_each(|saving| answer_with(saving.answer, Err(error.clone())));
+                answers.into_iter().for_each(|answer| answer_with(answer, Err(error.clone())));
+                return;
+            }
+        };
+        if writes > 0 {
+            let took = begun.elapsed();
+            self.options.watch.committed(writes, took);
+            self.options.watch.operated(Operation::SqliteCommit, took, true);
+            self.options.watch.batched(Plugin::Sqlite, writes);
+        }
+        self.record_success();
+        self.log.wrote(rows.iter().map(|row| row.bytes).sum());
+        events.committed(&outcomes);
+        let mut ids = rows.iter().map(|row| row.id).collect::<Vec<_>>().into_iter();
+        self.record_committed(rows, &removed);
+        for saving in savings {
+            let saved = ids.by_ref().take(saving.drafts.len()).collect();
+            answer_with(saving.answer, Ok(saved));
+        }
+        answers.into_iter().zip(outcomes).for_each(|(answer, outcome)| answer_with(answer, outcome));
+    }
+
+    /// Without those for which the outbox has no room; they are answered.
+    fn admitted(&self, savings: Vec<Saving>) -> Vec<Saving> {
+        let refused = self.options.outbox.as_ref().and_then(|gate| gate.admit().err());
+        let Some(error) = refused.filter(|_| !savings.is_empty()) else { return savings };
+        self.options.watch.crowded(Crowded::Outbox);
+        let error = self.named.counted(error);
+        savings.into_iter().for_each(|saving| answer_with(saving.answer, Err(error.clone())));
+        Vec::new()
+    }
+
+    /// Acknowledgements of messages of the tail go along with the next ones, in a row that ends with the tail's part; where messages come
+    /// one by one not with each of them, or half of the rows would be such notes.
+    fn add_note(&mut self, batch: &mut Batch, rows: &mut Vec<Row>) -> Vec<Pair> {
+        let soon = Instant::now() + ACKS_WAIT / 2;
+        let goes_along = rows.len() >= NOTE_ROWS || self.acks_at.is_some_and(|at| at <= soon);
+        if !(self.acks_are_due() || goes_along && !rows.is_empty()) {
+            return Vec::new();
+        }
+        let notes = self.state.lock().notes(ACKS);
+        if !notes.is_empty() {
+            let (id, bytes) = (batch.push_note(time(), &notes), notes.len());
+            rows.push(Row { id, bytes, owners: Owners::new() });
+        }
+        notes
+    }
+
+    async fn put(
+        &mut self,
+        batch: Batch,
+        changes: Vec<Change>,
+        removed: &mut Vec<AccountNumber>,
+        events: &mut Events,
+    ) -> Result<Vec<Result<Written, StoreError>>, sqlx::Error> {
+        let named = self.named.clone();
+        let purge = changes.iter().filter_map(Change::purges_before).max();
+        let removes = changes.iter().any(Change::removes_account);
+        if let Some(before) = changes.iter().filter_map(Change::looks_before).max() {
+            self.index_what_is_old(before).await?;
+        }
+        if changes.iter().any(|change| matches!(change, Change::FindText)) {
+            let write_state = self.state.clone();
+            self.connection().await?;
+            let Some(connection) = &mut self.connection else { return Ok(Vec::new()) };
+            self.maintenance.catch_up_text(connection, &write_state).await?;
+        }
+        let connection = self.connection().await?;
+        if removes || purge.is_some() {
+            secure_delete_on(connection).await?;
+        }
+        if changes.is_empty() {
+            batch.append_with_events(connection, events.finish()).await?;
+            return Ok(Vec::new());
+        }
+        let mut transaction = connection.begin_with("BEGIN IMMEDIATE").await?;
+        let outcomes = apply(&mut transaction, &named, changes, removed, events).await?;
+        let first = batch.first();
+        batch.append(&mut transaction).await?;
+        append_events(&mut transaction, first, events.finish()).await?;
+        transaction.commit().await?;
+        if purge.is_some() {
+            secure_delete_fast(connection).await?;
+        }
+        Ok(outcomes)
+    }
+
+    /// A purge looks at entries. What is that old and has none yet lies in the tail of a server where
+    /// little happens.
+    async fn index_what_is_old(&mut self, before: Millis) -> Result<(), sqlx::Error> {
+        let indexed = self.state.lock().tail().indexed();
+        let write_state = self.state.clone();
+        self.connection().await?;
+        let Some(connection) = &mut self.connection else { return Ok(()) };
+        let oldest: Option<String> = sqlx::query_scalar(OLDEST_OF_TAIL)
+            .bind(indexed.0 as i64)
+            .fetch_optional(&mut *connection)
+            .await?;
+        if oldest.is_some_and(|oldest| oldest < format_utc(before)) {
+            self.maintenance.index_all(connection, &write_state).await?;
+        }
+        Ok(())
+    }
+
+    /// The rows are in the file, and these accounts are not.
+    fn record_committed(&mut self, rows: Vec<Row>, removed: &[AccountNumber]) {
+        let mut write_state = self.state.lock();
+        for owner in removed {
+            write_state.remove_owner(*owner);
+            self.maintenance.removed(*owner, write_state.tail());
+        }
+        rows.into_iter().for_each(|row| write_state.saved(row));
+    }
+
+    async fn connection(&mut self) -> Result<&mut SqliteConnection, sqlx::Error> {
+        if self.log.check_for_failure().await {
+            self.connection = None;
+        }
+        let connection = match self.connection.take() {
+            Some(connection) => connection,
+            None => {
+                let mut connection = self.options.connect().await?;
+                self.log.take(&mut connection).await?;
+                connection
+            }
+        };
+        Ok(self.connection.insert(connection))
+    }
+
+    /// A commit failed.
+    fn record_failure(&mut self, error: &sqlx::Error) -> StoreError {
+        self.log.failed(error);
+        let error = self.named.error(error);
+        if self.failed.as_ref() != Some(&error) {
+            tracing::error!(%error, "The store cannot be written");
+        }
+        self.maintenance.pressed = matches!(error, StoreError::Full(_));
+        self.failed = Some(error.clone());
+        self.connection = None;
+        error
+    }
+
+    fn record_success(&mut self) {
+        if self.failed.take().is_some() {
+            tracing::info!("The store can be written again");
+        }
+        self.maintenance.pressed = false;
+    }
+
+    /// Commits what was asked before the end, writes the acknowledgements, and folds the log into the file.
+    async fn finish(&mut self) {
+        self.jobs.close();
+        while let Ok(job) = self.jobs.try_recv() {
+            let gathered = self.gather(job);
+            self.commit(gathered).await;
+        }
+        // What cannot be written is delivered once more, as after a crash.
+        let _ = self.write_noted().await;
+        self.readers.close().await;
+        self.log.close().await;
+        if let Some(mut connection) = self.connection.take() {
+            // Both are for order's sake: a start would do the same.
+            let _ = sqlx::query("PRAGMA wal_checkpoint(TRUNCATE)").execute(&mut connection).await;
+            let _ = connection.close().await;
+        }
+        self.lock = None;
+    }
+}
+
+/// Who asked may be gone.
+fn answer_with<T>(answer: Answer<T>, outcome: Result<T, StoreError>) {
+    let _ = answer.send(outcome);
+}
+
+pub fn time() -> Millis {
+    SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |time| time.as_millis() as u64)
+}

@@ -1,0 +1,141 @@
+//! What the writer does between two commits: messages that were taken, logouts, and a slice of the maintenance.
+
+use std::time::Duration;
+
+use meerkat_storage::{Operation, Plugin, StoreError, Written};
+use tokio::time::Instant;
+
+use super::{ACKS, ACKS_WAIT, AFTER_ERROR, Gathered, Writer, answer_with};
+use crate::sqlite::delete::delete_taken;
+use crate::sqlite::logouts;
+
+/// What a slice of the maintenance adds to the log, about: entries go onto pages all over the file.
+const SLICE_BYTES: usize = 512 << 10;
+/// Likewise a logout: accounts lie many to a page, and those that log out together anywhere.
+const LOGOUT_BYTES: usize = 2 << 10;
+
+/// Whether a transaction is on the disk when it returns, or with the next one that is durable.
+const DURABLE: &str = "PRAGMA synchronous = FULL";
+const WITHOUT_WAITING: &str = "PRAGMA synchronous = NORMAL";
+
+impl Writer {
+    /// Between two commits: acknowledgements that are due, and a slice of the maintenance; more where the tail grows
+    /// faster than that.
+    pub(super) async fn work(&mut self) -> Result<(), sqlx::Error> {
+        if self.pause.is_some_and(|pause| Instant::now() < pause) {
+            return Ok(());
+        }
+        self.pause = None;
+        if self.log.is_due() {
+            self.connection().await?;
+            if let Some(connection) = &mut self.connection {
+                self.log.fold_if_long(&self.options, connection).await?;
+            }
+        }
+        if self.acks_at.is_none() && self.state.lock().has_acks_or_notes() {
+            self.acks_at = Some(Instant::now() + ACKS_WAIT);
+        }
+        if self.acks_are_due() && !self.state.lock().has_acks_or_notes() {
+            self.acks_at = None;
+        }
+        let maintenance = self.maintenance.waiting(self.state.lock().tail());
+        if !maintenance && !self.acks_are_due() {
+            return Ok(());
+        }
+        // None of this need be on the disk at once: whatever of it a crash takes away is done again, and the log
+        // keeps the order, so that the next message's commit brings it there. After an error the connection, and
+        // this setting with it, is thrown away.
+        self.set(WITHOUT_WAITING).await?;
+        if self.acks_are_due() {
+            self.write_acks().await?;
+        }
+        if maintenance {
+            self.maintain().await?;
+        }
+        self.set(DURABLE).await
+    }
+
+    async fn maintain(&mut self) -> Result<(), sqlx::Error> {
+        let write_state = self.state.clone();
+        while self.maintenance.waiting(write_state.lock().tail()) {
+            self.connection().await?;
+            let Some(connection) = &mut self.connection else { return Ok(()) };
+            self.maintenance.slice(connection, &write_state).await?;
+            self.log.wrote(SLICE_BYTES);
+            if !self.maintenance.behind(write_state.lock().tail()) {
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    async fn set(&mut self, pragma: &'static str) -> Result<(), sqlx::Error> {
+        sqlx::query(pragma).execute(self.connection().await?).await.map(drop)
+    }
+
+    pub(super) fn acks_are_due(&self) -> bool {
+        self.acks_at.is_some_and(|at| at <= Instant::now())
+    }
+
+    pub(super) async fn write_acks(&mut self) -> Result<(), sqlx::Error> {
+        if self.state.lock().has_notes() {
+            self.commit(Gathered::default()).await;
+        }
+        let pairs = self.state.lock().acks(ACKS);
+        if !pairs.is_empty() {
+            let deleted = async { delete_taken(self.connection().await?, &pairs).await }.await;
+            let dealt_with = if deleted.is_ok() { &pairs[..] } else { &[] };
+            self.state.lock().deleted(dealt_with, deleted.as_deref().unwrap_or_default());
+            deleted?;
+        }
+        let wait = if self.failed.is_some() { AFTER_ERROR } else { Duration::ZERO };
+        let more = self.state.lock().has_acks_or_notes();
+        self.acks_at = more.then(|| Instant::now() + wait);
+        Ok(())
+    }
+
+    /// Logouts and acknowledgements, all that there are. No message is committed meanwhile, so that they come to an end.
+    pub(super) async fn write_noted(&mut self) -> Result<(), StoreError> {
+        self.write_logouts().await;
+        self.acks_at = Some(Instant::now());
+        while self.acks_are_due() {
+            if let Err(error) = self.write_acks().await {
+                return Err(self.record_failure(&error));
+            }
+        }
+        // They wait for another try where a commit failed.
+        match &self.failed {
+            Some(error) if self.acks_at.is_some() => Err(error.clone()),
+            _ => Ok(()),
+        }
+    }
+
+    pub(super) async fn write_logouts(&mut self) {
+        let (logouts, answers) = self.logouts.take();
+        if logouts.is_empty() {
+            return;
+        }
+        let begun = Instant::now();
+        let written = async { logouts::write(self.connection().await?, &logouts).await }.await;
+        let took = begun.elapsed();
+        self.options.watch.operated(Operation::SqliteCommit, took, written.is_ok());
+        let gone = match written {
+            Ok(gone) => gone,
+            Err(error) => {
+                let error = self.record_failure(&error);
+                return answers.into_iter().for_each(|answer| answer_with(answer, Err(error.clone())));
+            }
+        };
+        self.options.watch.committed(logouts.len(), took);
+        self.options.watch.batched(Plugin::Sqlite, logouts.len());
+        self.record_success();
+        self.log.wrote(logouts.len() * LOGOUT_BYTES);
+        for (logout, answer) in logouts.iter().zip(answers) {
+            let is_gone = gone.contains(&logout.owner);
+            answer_with(
+                answer,
+                if is_gone { Err(StoreError::no_owner(logout.owner)) } else { Ok(Written::Done) },
+            );
+        }
+    }
+}

@@ -1,0 +1,17 @@
+//! Small utilities that the other server crates share: time, futures, randomness, rate limiters and text encodings.
+//!
+//! Nothing in this crate knows about the configuration, storage or XMPP.
+
+pub mod atomic_file;
+pub mod finding;
+pub mod future;
+pub mod key_file;
+pub mod percent;
+pub mod random;
+pub mod rate_limit;
+pub mod string_enum;
+#[doc(hidden)]
+pub mod testing;
+pub mod text_encoding;
+pub mod time;
+pub mod topic;

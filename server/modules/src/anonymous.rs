@@ -1,0 +1,60 @@
+//! Guests (XEP-0175 section 3): nothing is stored for them, and they reach only what the operator names.
+
+use std::sync::Arc;
+
+use arc_swap::ArcSwap;
+use meerkat_config::{Config, MUC_LABEL};
+use meerkat_router::Router;
+use meerkat_router::hooks::registry::{Module, RegistryBuilder};
+use meerkat_router::hooks::{Answer, OnSent, RoutedStanza, Verdict};
+use meerkat_services::archive::MAM_1;
+use xmpp_core::{Kind, Stanza, StanzaError, Type, ns};
+
+pub struct Guests {
+    pub live: Arc<ArcSwap<Config>>,
+}
+
+impl Module for Guests {
+    fn name(&self) -> &'static str {
+        "guests"
+    }
+
+    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
+        host.on_sent(self);
+    }
+}
+
+impl OnSent for Guests {
+    fn on_sent<'a>(&'a self, routed: &'a mut RoutedStanza, _: &'a Arc<Router>) -> Answer<'a, Verdict> {
+        let guest = routed.sender_account.as_ref().filter(|account| account.is_guest());
+        let refusal = guest.and_then(|guest| self.refusal(&routed.stanza, guest.jid.domain()));
+        Answer::Now(
+            refusal.map_or(Verdict::Pass, |why| Verdict::Refuse(StanzaError::not_allowed().with_text(why))),
+        )
+    }
+}
+
+impl Guests {
+    fn refusal(&self, stanza: &Stanza, own: &str) -> Option<&'static str> {
+        let to = stanza.to.as_ref().map_or(own, |to| to.domain());
+        let is_for_server =
+            to == own && stanza.to.as_ref().is_none_or(|to| to.is_bare() && stanza.kind == Kind::Iq);
+        let may_reach = match &self.live.load().auth.anonymous.may_reach {
+            Some(domains) => domains.iter().any(|pattern| pattern.matches(to)),
+            None => to == own || to.split_once('.') == Some((MUC_LABEL, own)),
+        };
+        match (stanza.type_, stanza.payload.first().map(|query| query.ns)) {
+            (Type::Subscribe | Type::Subscribed | Type::Unsubscribe | Type::Unsubscribed, _) => {
+                Some("guests have no contacts")
+            }
+            (Type::Result, _) | (Type::Set, Some(ns::SESSION | ns::CARBONS | ns::MAM | MAM_1))
+                if is_for_server =>
+            {
+                None
+            }
+            (Type::Set, _) if is_for_server => Some("nothing is stored for guests"),
+            (Type::Get, Some(ns::UPLOAD)) => Some("guests upload no files"),
+            _ => (!is_for_server && !may_reach).then_some("guests cannot write to that domain"),
+        }
+    }
+}

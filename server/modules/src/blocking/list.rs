@@ -1,0 +1,178 @@
+//! Reading and changing a block list (XEP-0191 sections 3.2 to 3.5).
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use meerkat_router::account_cache::AccountInfo;
+use meerkat_router::hooks::{Iq, IqResult};
+use meerkat_router::peers::Step;
+use meerkat_router::session::{Delivery, Put, Session, Wants};
+use meerkat_router::{Router, stanza_error};
+use meerkat_storage::refusal::KEY_BYTES;
+use meerkat_storage::{AccountNumber, StoreError, Write};
+use meerkat_telemetry::limit::Bound;
+use xmpp_core::{Element, Jid, Payload, StanzaError, ns};
+
+/// Section 3.2: who asks for the list is told of its changes from then on.
+pub async fn get(account: &AccountInfo, iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
+    if let Some(session) = iq.session {
+        session.begin_list(Wants::Blocklist);
+    }
+    let blocked = router.store.blocked(account.number).await;
+    if let Some(session) = iq.session {
+        let (session, router, owner) = (session.clone(), router.clone(), account.number);
+        let told = blocked.clone().unwrap_or_default();
+        iq.then(async move { catch_up(&session, &router, owner, told).await });
+    }
+    let blocked = blocked.map_err(|error| stanza_error(&error))?;
+    Ok(Some(element("blocklist", &blocked)))
+}
+
+/// Tells the client what changed between the reading of the list and now.
+async fn catch_up(session: &Session, router: &Router, owner: AccountNumber, told: Vec<Jid>) {
+    let mut told: BTreeSet<Jid> = told.into_iter().collect();
+    while !session.end_list(Wants::Blocklist) {
+        match tell_changes(session, router, owner, told).await {
+            Some(now) => told = now,
+            None => return,
+        }
+    }
+}
+
+/// Section 3.3, where the push of a change was lost.
+pub fn push_changes(session: &Session, told: &[Jid], now: &[Jid], router: &Router) {
+    for push in difference(session, &told.iter().collect(), &now.iter().collect(), router) {
+        session.put(push);
+    }
+}
+
+/// Tells the client the difference to what it knows, and gives what it knows then. `None`: it is gone.
+async fn tell_changes(
+    session: &Session,
+    router: &Router,
+    owner: AccountNumber,
+    told: BTreeSet<Jid>,
+) -> Option<BTreeSet<Jid>> {
+    let Ok(now) = router.store.blocked(owner).await else { return Some(told) };
+    let now: BTreeSet<Jid> = now.into_iter().collect();
+    for push in difference(session, &told.iter().collect(), &now.iter().collect(), router) {
+        if session.put_waiting(push).await == Put::Gone {
+            return None;
+        }
+    }
+    Some(now)
+}
+
+fn difference(
+    session: &Session,
+    before: &BTreeSet<&Jid>,
+    now: &BTreeSet<&Jid>,
+    router: &Router,
+) -> Vec<Arc<Delivery>> {
+    let mut pushes = Vec::new();
+    let mut push = |name, jids: &mut dyn Iterator<Item = &Jid>| {
+        pushes.push(router.push_to(session, Payload::from_element(&element(name, jids))));
+    };
+    if !now.is_subset(before) {
+        push("block", &mut now.difference(before).copied());
+    }
+    if !before.is_subset(now) {
+        push("unblock", &mut before.difference(now).copied());
+    }
+    pushes
+}
+
+/// Section 3.3.
+pub async fn block(account: &AccountInfo, query: &Element, limit: u32, router: &Arc<Router>) -> IqResult {
+    let jids = items(query)?;
+    if jids.is_empty() {
+        return Err(StanzaError::bad_request());
+    }
+    if jids.iter().any(|jid| jid.as_str().len() > KEY_BYTES) {
+        let why = format!("a blocked address has at most {KEY_BYTES} bytes: block it without its resource");
+        return Err(StanzaError::not_acceptable().with_text(why));
+    }
+    let write = Write::Block { owner: account.number, jids: jids.clone(), limit };
+    change(account, write, (query, &|blocked| blocked.extend(jids.iter().cloned())), router).await
+}
+
+/// Sections 3.4 and 3.5: without an item it unblocks all.
+pub async fn unblock(account: &AccountInfo, query: &Element, router: &Arc<Router>) -> IqResult {
+    let jids = items(query)?;
+    let write = Write::Unblock { owner: account.number, jids: jids.clone() };
+    let unblock = |blocked: &mut BTreeSet<Jid>| blocked.retain(|jid| !jids.is_empty() && !jids.contains(jid));
+    change(account, write, (query, &unblock), router).await
+}
+
+/// What it does to the list.
+type Effect<'a> = &'a (dyn Fn(&mut BTreeSet<Jid>) + Sync);
+
+async fn change(
+    account: &AccountInfo,
+    write: Write,
+    (query, effect): (&Element, Effect<'_>),
+    router: &Arc<Router>,
+) -> IqResult {
+    let _turn = router.lock_accounts(std::slice::from_ref(&account.jid)).await;
+    let read = || async { router.accounts.find(&account.jid).get().await.map_err(|e| stanza_error(&e)) };
+    let Some(before) = read().await? else { return Err(StanzaError::item_not_found()) };
+    let change = router.accounts.begin(std::slice::from_ref(&account.jid)).await;
+    let written = router.store.write(write).await;
+    change.end(&written, &[]).await;
+    written.map_err(|error| match error {
+        StoreError::Full(why) => {
+            router.metrics.refused(Bound::BlockListItems);
+            StanzaError::resource_constraint_wait().with_text(why)
+        }
+        error => stanza_error(&error),
+    })?;
+    router.refresh_account(&account.jid).await;
+    if let Some(after) = read().await? {
+        router.show_difference(&before, &after).await;
+        let mut expected: BTreeSet<Jid> = before.blocked.iter().cloned().collect();
+        effect(&mut expected);
+        match expected == after.blocked.iter().cloned().collect() {
+            true => {
+                let step = Step::Blocks { from: before.blocks_digest(), to: after.blocks_digest() };
+                router.push_to_all(&account.jid, step, &Payload::from_element(query));
+            }
+            // Another node's change, of which this one had not heard, comes to light with it.
+            false => router.push_later(&account.jid),
+        }
+        // Accounts that have never stored a privacy list get no pushes of that protocol.
+        let default = after.privacy.as_ref().and_then(|privacy| privacy.lists.default.as_ref());
+        if let Some(name) = default.filter(|_| before.blocked != after.blocked) {
+            super::privacy::push(&account.jid, name, router);
+        }
+    }
+    Ok(None)
+}
+
+/// Pushes the change that an edit of the default privacy list has made to the block list (section 5).
+pub fn push_difference(before: &AccountInfo, after: &AccountInfo, router: &Router) {
+    let (old, new): (BTreeSet<&Jid>, BTreeSet<&Jid>) =
+        (before.blocked.iter().collect(), after.blocked.iter().collect());
+    let push = match (new.is_subset(&old), old.is_subset(&new)) {
+        (true, true) => return,
+        (false, true) => element("block", new.difference(&old).copied()),
+        (true, false) => element("unblock", old.difference(&new).copied()),
+        // A step carries one push. Sessions get these two as they get missed ones.
+        (false, false) => return router.push_later(&after.jid),
+    };
+    let step = Step::Blocks { from: before.blocks_digest(), to: after.blocks_digest() };
+    router.push_to_all(&after.jid, step, &Payload::from_element(&push));
+}
+
+fn items(query: &Element) -> Result<Vec<Jid>, StanzaError> {
+    let items = query.elements().filter(|element| element.is("item", ns::BLOCKING));
+    let jid = |item: &Element| {
+        let text = item.attribute("jid").ok_or_else(StanzaError::bad_request)?;
+        Jid::parse(text).map_err(|_| StanzaError::jid_malformed())
+    };
+    items.map(jid).collect()
+}
+
+fn element<'a>(name: &str, jids: impl IntoIterator<Item = &'a Jid>) -> Element {
+    let items = jids.into_iter().map(|jid| Element::new("item", ns::BLOCKING).attr("jid", jid));
+    Element::new(name, ns::BLOCKING).children(items)
+}

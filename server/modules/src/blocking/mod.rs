@@ -1,0 +1,117 @@
+//! Block lists (XEP-0191): what goes to or comes from a blocked address ends here, before it is saved
+//! anywhere (delivery: blocked-before-saving), and each sees the other's presence go. Privacy lists (XEP-0016)
+//! share their data and their enforcement with the block list; spam reports (XEP-0377) arrive in block requests.
+
+mod filter;
+mod list;
+mod privacy;
+mod reports;
+
+use std::sync::Arc;
+
+use arc_swap::ArcSwap;
+use meerkat_config::Config;
+use meerkat_router::Router;
+use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
+use meerkat_router::hooks::{
+    Answer, AnswerIq, Iq, IqResult, OnReceived, OnSent, OnSession, RoutedStanza, Verdict,
+};
+use meerkat_router::session::{Session, Wants};
+use xmpp_core::{Jid, StanzaError, ns};
+
+pub use privacy::PrivacyModule;
+
+pub struct Blocking {
+    live: Arc<ArcSwap<Config>>,
+    reports: reports::Reports,
+}
+
+impl Blocking {
+    pub fn new(live: Arc<ArcSwap<Config>>) -> Blocking {
+        Blocking { live, reports: reports::Reports::default() }
+    }
+}
+
+impl Module for Blocking {
+    fn name(&self) -> &'static str {
+        "blocking"
+    }
+
+    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
+        host.on_sent(self.clone());
+        host.on_received(self.clone());
+        host.on_session(self.clone());
+        host.feature(ns::BLOCKING, Scope::Both);
+        for feature in reports::FEATURES {
+            host.feature(feature, Scope::Both);
+        }
+        host.answer_iq(ns::BLOCKING, Scope::Account, self);
+    }
+}
+
+impl OnSent for Blocking {
+    fn on_sent<'a>(&'a self, routed: &'a mut RoutedStanza, router: &'a Arc<Router>) -> Answer<'a, Verdict> {
+        Answer::Now(match &routed.sender_account {
+            Some(account) if account.has_filters() => filter::outbound(account, routed, router),
+            _ => Verdict::Pass,
+        })
+    }
+}
+
+impl OnReceived for Blocking {
+    fn on_received<'a>(
+        &'a self,
+        routed: &'a mut RoutedStanza,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, Verdict> {
+        Answer::Now(match &routed.recipient {
+            Some(account) if account.has_filters() => filter::inbound(account, &routed.stanza, router),
+            _ => Verdict::Pass,
+        })
+    }
+}
+
+impl OnSession for Blocking {
+    fn on_missed_push<'a>(&'a self, session: &'a Arc<Session>, router: &'a Arc<Router>) -> Answer<'a, ()> {
+        if let Some((told, now)) = session.begin_blocks() {
+            list::push_changes(session, &told.blocked, &now.blocked, router);
+        }
+        Answer::Now(())
+    }
+
+    /// What its client knows of the list.
+    fn on_transfer_out(&self, session: &Session) -> Option<String> {
+        let known = session.pushed_blocks().filter(|_| session.wants(Wants::Blocklist))?;
+        Some(known.blocked.iter().map(Jid::as_str).collect::<Vec<_>>().join("\n"))
+    }
+
+    fn on_transfer_in(&self, session: &Arc<Session>, known: Option<&str>, router: &Arc<Router>) {
+        if let (Some(known), Some((_, now))) = (known, session.begin_blocks()) {
+            let known: Vec<Jid> = known.lines().filter_map(|jid| Jid::parse(jid).ok()).collect();
+            list::push_changes(session, &known, &now.blocked, router);
+        }
+    }
+}
+
+impl AnswerIq for Blocking {
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
+        let account = match iq.own(StanzaError::forbidden()) {
+            Ok(account) => account,
+            Err(error) => return Answer::Now(Err(error)),
+        };
+        let limit = self.live.load().limits.block_list_items;
+        match (iq.is_set, iq.query.name()) {
+            (false, "blocklist") => Answer::later(list::get(account, iq, router)),
+            (true, "block") => Answer::later(async move {
+                list::block(account, &iq.query, limit, router).await?;
+                self.reports.submit(account, &iq.query, &self.live.load_full(), router).await;
+                Ok(None)
+            }),
+            (true, "unblock") => Answer::later(list::unblock(account, &iq.query, router)),
+            _ => Answer::Now(Err(StanzaError::bad_request())),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,114 @@
+//! Stores a change of privacy lists, and keeps the block list in step with the default list (XEP-0191 section 5).
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use meerkat_router::account_cache::AccountInfo;
+use meerkat_router::account_cache::privacy::{COLLECTION, KEY, PrivacyLists};
+use meerkat_router::{Router, stanza_error, wait};
+use meerkat_storage::records::{decode, encode};
+use meerkat_storage::{StoreError, Write};
+use meerkat_telemetry::limit::Bound;
+use xmpp_core::{Jid, StanzaError};
+
+use super::super::list::push_difference;
+
+/// All lists of one account, as JSON.
+const LIMIT_BYTES: u64 = 1 << 20;
+/// Attempts of one change while other nodes change the same lists.
+const ATTEMPTS: usize = 8;
+
+type Edit<'a> = &'a (dyn Fn(&mut PrivacyLists) -> Result<(), StanzaError> + Sync);
+
+/// When this returns, all nodes enforce the new lists, and presence has been adjusted to them.
+pub async fn update(
+    account: &AccountInfo,
+    edit: Edit<'_>,
+    block_list_limit: u32,
+    router: &Arc<Router>,
+) -> Result<(), StanzaError> {
+    let _turn = router.lock_accounts(std::slice::from_ref(&account.jid)).await;
+    let read = || async { router.accounts.find(&account.jid).get().await.map_err(|e| stanza_error(&e)) };
+    let before = read().await?.ok_or_else(StanzaError::item_not_found)?;
+    let stored = store(account, edit, block_list_limit, router).await;
+    // Also after an error: the lists may have been written, and the block list not.
+    router.refresh_account(&account.jid).await;
+    if let Some(after) = read().await?.filter(|after| after.privacy != before.privacy) {
+        router.show_difference(&before, &after).await;
+        push_difference(&before, &after, router);
+    }
+    stored
+}
+
+async fn store(
+    account: &AccountInfo,
+    edit: Edit<'_>,
+    limit: u32,
+    router: &Router,
+) -> Result<(), StanzaError> {
+    let (owner, failed) = (account.number, |error: StoreError| stanza_error(&error));
+    for _ in 0..ATTEMPTS {
+        let expected = router.store.item(owner, COLLECTION, KEY).await.map_err(failed)?;
+        let blocked = router.store.blocked(owner).await.map_err(failed)?;
+        let stored: Option<PrivacyLists> = expected.as_deref().map(decode).transpose().map_err(failed)?;
+        let mut before = stored.unwrap_or_default();
+        before.merge_block_list(&blocked);
+        let mut after = before.clone();
+        edit(&mut after)?;
+        if after == before {
+            return Ok(());
+        }
+        // Nodes of an older release would not enforce the lists, and would leave them out of the shared cache.
+        if expected.is_none() && !router.store.schema().await.map_err(failed)?.is_finished() {
+            return Err(
+                wait().with_text("privacy lists are unavailable until the server's upgrade is finished")
+            );
+        }
+        let (old, new): (BTreeSet<Jid>, _) = (blocked.into_iter().collect(), after.block_list());
+        if new.len() > limit as usize && !new.is_subset(&old) {
+            router.metrics.refused(Bound::BlockListItems);
+            return Err(wait().with_text(format!("the default list blocks at most {limit} JIDs")));
+        }
+        let swap = Write::SwapItem {
+            owner,
+            collection: COLLECTION.to_owned(),
+            key: KEY.to_owned(),
+            expected,
+            value: (!after.lists.is_empty()).then(|| encode(&after)),
+            limit_bytes: LIMIT_BYTES,
+        };
+        match write(account, swap, router).await {
+            Ok(()) => return replace_block_list(account, &old, &new, router).await.map_err(failed),
+            Err(StoreError::Conflict(_)) => {}
+            Err(StoreError::Full(why)) => return Err(StanzaError::not_acceptable().with_text(why)),
+            Err(error) => return Err(failed(error)),
+        }
+    }
+    Err(wait())
+}
+
+/// Adds before it removes, so that a failure in between leaves too much blocked rather than too little.
+async fn replace_block_list(
+    account: &AccountInfo,
+    old: &BTreeSet<Jid>,
+    new: &BTreeSet<Jid>,
+    router: &Router,
+) -> Result<(), StoreError> {
+    let owner = account.number;
+    if !new.is_subset(old) {
+        let jids = new.difference(old).cloned().collect();
+        write(account, Write::Block { owner, jids, limit: u32::MAX }, router).await?;
+    }
+    if !old.is_subset(new) {
+        write(account, Write::Unblock { owner, jids: old.difference(new).cloned().collect() }, router)
+            .await?;
+    }
+    Ok(())
+}
+
+async fn write(account: &AccountInfo, write: Write, router: &Router) -> Result<(), StoreError> {
+    let change = router.accounts.begin(std::slice::from_ref(&account.jid)).await;
+    let written = router.store.write(write).await;
+    change.end(&written, &[]).await;
+    written.map(drop)
+}

@@ -1,0 +1,79 @@
+//! The service `proxy.DOMAIN` (XEP-0065): it names the port of this node, and activates a stream on whatever node.
+
+use std::sync::Arc;
+
+use meerkat_router::hooks::registry::{Identity, Module, RegistryBuilder, Service, info};
+use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult};
+use meerkat_router::peers::{ANSWERED, NodeCommand};
+use meerkat_router::{Router, wait};
+use meerkat_services::bytestreams::{Activation, Proxy};
+use sha1::{Digest, Sha1};
+use xmpp_core::{Element, Jid, StanzaError, ns};
+
+const BYTESTREAMS: &str = "http://jabber.org/protocol/bytestreams";
+const NAME: &str = "SOCKS5 Bytestreams";
+
+pub struct Bytestreams(pub Arc<Proxy>);
+
+impl Module for Bytestreams {
+    fn name(&self) -> &'static str {
+        "bytestreams"
+    }
+
+    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
+        let iq = [ns::DISCO_INFO, ns::DISCO_ITEMS, BYTESTREAMS]
+            .map(|namespace| (namespace, self.clone() as _))
+            .into();
+        host.service("proxy", Service { name: NAME, iq, ..Service::default() });
+    }
+}
+
+impl AnswerIq for Bytestreams {
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
+        let identity = Identity { category: "proxy", type_: "bytestreams", name: Some(NAME) };
+        Answer::Now(match (iq.query.ns(), iq.is_set) {
+            (BYTESTREAMS, _) if iq.account().is_none() => {
+                Err(StanzaError::forbidden().with_text("only for accounts of this server"))
+            }
+            (BYTESTREAMS, true) => return Answer::later(activate(iq, router)),
+            (BYTESTREAMS, false) => {
+                self.0.place(iq.from.domain()).ok_or_else(StanzaError::not_allowed).map(|(host, port)| {
+                    let streamhost = Element::new("streamhost", BYTESTREAMS)
+                        .attr("jid", iq.to())
+                        .attr("host", host)
+                        .attr("port", port.to_string());
+                    Some(
+                        Element::new("query", BYTESTREAMS)
+                            .attr_opt("sid", iq.query.attribute("sid"))
+                            .child(streamhost),
+                    )
+                })
+            }
+            (_, true) => Err(StanzaError::not_allowed()),
+            _ if iq.query.attribute("node").is_some() => Err(StanzaError::item_not_found()),
+            (ns::DISCO_INFO, _) => {
+                Ok(Some(info(&[identity], &[BYTESTREAMS, ns::DISCO_INFO, ns::DISCO_ITEMS])))
+            }
+            _ => Ok(Some(Element::new("query", ns::DISCO_ITEMS))),
+        })
+    }
+}
+
+/// Section 6.3.5. The requester may have learned the port in a session on another node.
+async fn activate(iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
+    let named = iq.query.attribute("sid").zip(iq.query.find("activate", BYTESTREAMS));
+    let (sid, target) =
+        named.ok_or_else(|| StanzaError::bad_request().with_text("sid or <activate/> is missing"))?;
+    let target = Jid::parse(target.content().trim()).map_err(|_| StanzaError::jid_malformed())?;
+    let command = NodeCommand::ActivateBytestream {
+        hash: hex::encode(Sha1::digest(format!("{sid}{}{target}", iq.from))),
+        requester: iq.from.bare(),
+    };
+    let results = router.command_all(&command, ANSWERED).await;
+    match results.into_iter().filter_map(|(_, result)| serde_json::from_str(&result?).ok()).max() {
+        Some(Activation::Done) => Ok(None),
+        Some(Activation::TooMany) => Err(wait().with_text("this account has too many streams")),
+        Some(Activation::OneSide) => Err(StanzaError::not_allowed().with_text("only one side is connected")),
+        Some(Activation::Unknown) | None => Err(StanzaError::item_not_found()),
+    }
+}

@@ -1,0 +1,27 @@
+//! Ad-hoc commands of the domain (XEP-0050): those that modules have registered, and the operator's.
+
+use std::sync::Arc;
+
+use meerkat_router::Router;
+use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
+use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult, ad_hoc};
+use xmpp_core::ns;
+
+pub struct DomainCommands;
+
+impl Module for DomainCommands {
+    fn name(&self) -> &'static str {
+        "commands"
+    }
+
+    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
+        host.feature(ns::COMMANDS, Scope::Server);
+        host.answer_iq(ns::COMMANDS, Scope::Server, self);
+    }
+}
+
+impl AnswerIq for DomainCommands {
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
+        Answer::later(async move { ad_hoc::execute(&router.modules().commands(), iq, router).await })
+    }
+}

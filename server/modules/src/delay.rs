@@ -1,0 +1,50 @@
+//! Delayed delivery (XEP-0203): only the server says in its own name for how long it kept something. The notes
+//! themselves are added where something was kept (`router/backlog.rs`, `transport/c2s/hibernation.rs`).
+
+use std::sync::Arc;
+
+use meerkat_router::Router;
+use meerkat_router::hooks::registry::{Module, RegistryBuilder};
+use meerkat_router::hooks::{Answer, OnReceived, OnSent, RoutedStanza, Sender, Verdict};
+use xmpp_core::{Jid, ns};
+
+pub struct Delay;
+
+impl Module for Delay {
+    fn name(&self) -> &'static str {
+        "delay"
+    }
+
+    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
+        host.on_sent(self.clone());
+        host.on_received(self);
+    }
+}
+
+/// Section 6: a note in the name of a domain of ours is discarded. Others' stay, whatever they are worth.
+impl OnSent for Delay {
+    fn on_sent<'a>(&'a self, routed: &'a mut RoutedStanza, router: &'a Arc<Router>) -> Answer<'a, Verdict> {
+        let payload = &mut routed.stanza.payload;
+        if payload.has("delay", ns::DELAY) {
+            let ours = |by: Jid| by.is_domain() && router.is_served(by.domain());
+            payload.retain(|child| {
+                let by = || child.element().attribute("from").and_then(|by| Jid::parse(by).ok());
+                !(child.is("delay", ns::DELAY) && by().is_some_and(ours))
+            });
+        }
+        Answer::Now(Verdict::Pass)
+    }
+}
+
+impl OnReceived for Delay {
+    fn on_received<'a>(
+        &'a self,
+        routed: &'a mut RoutedStanza,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, Verdict> {
+        match routed.sender {
+            Sender::Remote(_) => self.on_sent(routed, router),
+            _ => Answer::Now(Verdict::Pass),
+        }
+    }
+}

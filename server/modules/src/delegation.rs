@@ -1,0 +1,208 @@
+//! Namespace delegation (XEP-0355, admin mode): a component answers the IQs of some namespaces in place of the server.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use ahash::HashMap;
+use arc_swap::ArcSwap;
+use futures_util::future::join_all;
+use meerkat_config::{Component, Config, Delegated};
+use meerkat_router::federation::{Destination, RouteEvent};
+use meerkat_router::hooks::registry::{Module, RegistryBuilder};
+use meerkat_router::hooks::{Answer, OnReceived, OnRemote, RoutedStanza, Verdict};
+use meerkat_router::session::Delivery;
+use meerkat_router::{Router, forwarded};
+use parking_lot::Mutex;
+use xmpp_core::{Element, Jid, Kind, Stanza, StanzaError, Type, ns};
+
+/// Sections 7.2.4 and 7.2.5: the disco nodes of accounts, and their items.
+const BARE_INFO: &str = "urn:xmpp:delegation:2:bare:disco#info:*";
+const BARE_ITEMS: &str = "urn:xmpp:delegation:2:bare:disco#items:*";
+/// A client's disco waits so long for a component's part of it.
+const NESTED_WAIT: Duration = Duration::from_secs(2);
+
+/// The disco information of each component under each node of section 7.2, since it connected.
+type Nested = HashMap<(Jid, String), Vec<Element>>;
+
+pub struct Delegation {
+    pub live: Arc<ArcSwap<Config>>,
+    pub nested: Mutex<Nested>,
+}
+
+impl Module for Delegation {
+    fn name(&self) -> &'static str {
+        "delegation"
+    }
+
+    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
+        host.on_received(self.clone());
+        host.on_remote(self);
+    }
+}
+
+impl OnRemote for Delegation {
+    /// Section 4.2.
+    fn on_component(&self, component: &Component, instance: &Jid, router: &Arc<Router>) {
+        if component.delegate.is_empty() {
+            return;
+        }
+        let delegation =
+            Element::new("delegation", ns::DELEGATION).children(component.delegate.iter().map(announcement));
+        for host in self.live.load().hosts_of(component) {
+            let message = Stanza::message(Type::None).with_from(host.jid()).with_to(component.name.jid());
+            router.answer_remote(Some(instance), message.with_child(&delegation));
+        }
+    }
+
+    fn on_route(&self, destination: &Destination, _: RouteEvent, _: &Arc<Router>) {
+        if let Destination::Component(name) = destination {
+            self.nested.lock().retain(|(component, _), _| component != name);
+        }
+    }
+}
+
+impl OnReceived for Delegation {
+    fn on_received<'a>(
+        &'a self,
+        routed: &'a mut RoutedStanza,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, Verdict> {
+        match routed.stanza.type_ {
+            Type::Get | Type::Set => self.delegate(routed, router).unwrap_or(Answer::Now(Verdict::Pass)),
+            _ => Answer::Now(Verdict::Pass),
+        }
+    }
+}
+
+impl Delegation {
+    /// `None`: the request is the server's.
+    fn delegate<'a>(
+        &'a self,
+        routed: &'a RoutedStanza,
+        router: &'a Arc<Router>,
+    ) -> Option<Answer<'a, Verdict>> {
+        let (request, config) = (&routed.stanza, self.live.load());
+        let (from, query) = (request.from.as_ref()?, request.payload.first()?);
+        let to = Some(request.to.clone().unwrap_or_else(|| from.to_bare())).filter(Jid::is_bare)?;
+        config.components_of(to.domain()).find(|component| !component.delegate.is_empty())?;
+        let host = Jid::new(None, to.domain(), None).ok()?;
+        let namespace = match (query.ns, to.is_domain()) {
+            (ns::DISCO_INFO, is_domain)
+                if request.type_ == Type::Get && query.element().attribute("node").is_none() =>
+            {
+                let may_see = is_domain || routed.recipient.as_ref()?.shows_presence_to(&from.bare());
+                return may_see.then(|| Answer::later(self.answer_info(request, host, is_domain, router)));
+            }
+            (ns::DISCO_INFO, false) => BARE_INFO,
+            (ns::DISCO_ITEMS, false) => BARE_ITEMS,
+            (namespace, _) => namespace,
+        };
+        let is_for = |delegated: &Delegated| {
+            delegated.namespace == namespace
+                && delegated.attributes.iter().all(|name| query.element().attribute(name).is_some())
+        };
+        let manager =
+            config.components_of(to.domain()).find(|component| component.delegate.iter().any(is_for))?;
+        // Section 4.3.1: its own requests reach the server.
+        if routed.instance().is_some() && config.component(from.domain()) == Some(manager) {
+            return None;
+        }
+        let forwarded = forward(request.clone(), host, manager.name.jid(), router);
+        Some(Answer::Now(
+            forwarded.map_or(Verdict::Refuse(StanzaError::service_unavailable()), |()| Verdict::Done),
+        ))
+    }
+
+    /// Section 7.2: the features of a delegated namespace are the component's, and no longer the server's.
+    async fn answer_info(
+        &self,
+        request: &Stanza,
+        host: Jid,
+        is_domain: bool,
+        router: &Arc<Router>,
+    ) -> Verdict {
+        let config = self.live.load_full();
+        let delegated: Vec<(Jid, &String)> = config
+            .components_of(host.as_str())
+            .flat_map(|component| {
+                component.delegate.iter().map(|delegated| (component.name.jid(), &delegated.namespace))
+            })
+            .filter(|(_, namespace)| !namespace.starts_with(ns::DELEGATION))
+            .collect();
+        let (own, scope) = match is_domain {
+            true => (router.modules().server_info(), ""),
+            false => (router.modules().account_info(), "bare"),
+        };
+        let is_delegated =
+            |var: &str| delegated.iter().any(|(_, namespace)| var.split('#').next() == Some(namespace));
+        let mut parts: Vec<Element> =
+            own.elements().filter(|part| !part.attribute("var").is_some_and(is_delegated)).cloned().collect();
+        parts.extend(is_domain.then(|| Element::new("feature", ns::DISCO_INFO).attr("var", ns::DELEGATION)));
+        let asked: Vec<_> = delegated
+            .iter()
+            .map(|(manager, namespace)| {
+                self.nested_info(
+                    &host,
+                    (manager.clone(), format!("{}:{scope}:{namespace}", ns::DELEGATION)),
+                    router,
+                )
+            })
+            .collect();
+        for part in join_all(asked).await.into_iter().flatten() {
+            if !parts.contains(&part) {
+                parts.push(part);
+            }
+        }
+        Box::pin(router.send(request.result_with(&Element::new("query", ns::DISCO_INFO).children(parts))))
+            .await;
+        Verdict::Done
+    }
+
+    async fn nested_info(&self, host: &Jid, key: (Jid, String), router: &Arc<Router>) -> Vec<Element> {
+        if let Some(known) = self.nested.lock().get(&key) {
+            return known.clone();
+        }
+        let query = Element::new("query", ns::DISCO_INFO).attr("node", &key.1);
+        let request =
+            Stanza::iq(Type::Get, "").with_from(host.clone()).with_to(key.0.clone()).with_child(&query);
+        let Ok(Some(answer)) = tokio::time::timeout(NESTED_WAIT, router.send_and_wait(request)).await else {
+            return Vec::new();
+        };
+        let Some(info) = answer.payload.get("query", ns::DISCO_INFO).filter(|_| !answer.is_error()) else {
+            return Vec::new();
+        };
+        self.nested.lock().entry(key).or_insert(info.elements().cloned().collect()).clone()
+    }
+}
+
+fn announcement(Delegated { namespace, attributes }: &Delegated) -> Element {
+    let filters = attributes.iter().map(|name| Element::new("attribute", ns::DELEGATION).attr("name", name));
+    Element::new("delegated", ns::DELEGATION).attr("namespace", namespace).children(filters)
+}
+
+/// Section 4.3. `None`: the component is away.
+fn forward(request: Stanza, host: Jid, manager: Jid, router: &Arc<Router>) -> Option<()> {
+    let expected = router.expect_answer(&manager)?;
+    let payload = forwarded::wrap("delegation", ns::DELEGATION, &request);
+    let outer = Stanza { payload, ..Stanza::iq(Type::Set, expected.id()).with_from(host).with_to(manager) };
+    router.send_remote(&Arc::new(Delivery::new(outer, router.now()))).ok()?;
+    let router = router.clone();
+    let request = Stanza { payload: xmpp_core::Payload::empty(), ..request };
+    tokio::spawn(async move {
+        let outer = expected.in_time().await.filter(|outer| !outer.is_error());
+        let answer = outer.and_then(|outer| forwarded::unwrap("delegation", ns::DELEGATION, &outer));
+        match answer.filter(|answer| is_answer_to(&request, answer)) {
+            Some(answer) => _ = router.send(Stanza { from: request.to, ..answer }).await,
+            None => router.bounce(&request, &StanzaError::service_unavailable()).await,
+        }
+    });
+    Some(())
+}
+
+/// A component speaks in another's name only to answer what was asked.
+fn is_answer_to(request: &Stanza, answer: &Stanza) -> bool {
+    let asked = request.to.clone().or(request.from.as_ref().map(Jid::to_bare));
+    matches!((answer.kind, answer.type_), (Kind::Iq, Type::Result | Type::Error))
+        && (&answer.id, &answer.to) == (&request.id, &request.from)
+        && (answer.from.is_none() || answer.from == asked)
+}

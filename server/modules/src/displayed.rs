@@ -1,0 +1,53 @@
+//! Displayed marks that a client sends with a message, for the server to publish (XEP-0490).
+//!
+//! This is the one hook that writes: no archive and no copy is to have the mark.
+
+use std::sync::Arc;
+
+use meerkat_router::Router;
+use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
+use meerkat_router::hooks::{Answer, OnSent, RoutedStanza, Verdict};
+use xmpp_core::{Element, Kind, ns};
+
+use crate::pubsub::{Pubsub, Request};
+
+pub struct Displayed(pub Arc<Pubsub>);
+
+impl Module for Displayed {
+    fn name(&self) -> &'static str {
+        "displayed"
+    }
+
+    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
+        host.feature("urn:xmpp:mds:server-assist:0", Scope::Account);
+        host.on_sent(self);
+    }
+}
+
+impl OnSent for Displayed {
+    fn on_sent<'a>(&'a self, routed: &'a mut RoutedStanza, router: &'a Arc<Router>) -> Answer<'a, Verdict> {
+        let stanza = &mut routed.stanza;
+        let (Kind::Message, Some(account), Some(mark)) =
+            (stanza.kind, &routed.sender_account, stanza.payload.get("displayed", ns::DISPLAYED))
+        else {
+            return Answer::Now(Verdict::Pass);
+        };
+        stanza.payload.retain(|child| child.ns != ns::DISPLAYED);
+        // An error may quote a mark that somebody else wrote.
+        if stanza.is_error() {
+            return Answer::Now(Verdict::Pass);
+        }
+        let item = Element::new("item", ns::PUBSUB)
+            .attr("id", stanza.to.as_ref().map_or(account.jid.as_str(), |to| to.as_str()))
+            .child(mark);
+        let query = Element::new("pubsub", ns::PUBSUB)
+            .child(Element::new("publish", ns::PUBSUB).attr("node", ns::DISPLAYED).child(item));
+        let mut request = Request::new(&self.0, account.jid.clone(), Some(account.clone()), router);
+        Answer::later(async move {
+            // The message matters more than the mark, which the next one replaces.
+            let _ = request.answer(&query, true).await;
+            request.tell().await;
+            Verdict::Pass
+        })
+    }
+}

@@ -1,0 +1,63 @@
+//! Somebody whom an external directory knows can be written to before their first login.
+
+use std::sync::Arc;
+
+use meerkat_router::hooks::registry::{Module, RegistryBuilder};
+use meerkat_router::hooks::{Answer, OnReceived, OnSent, RoutedStanza, Verdict};
+use meerkat_router::{Router, wait};
+use meerkat_services::accounts::Directory;
+use xmpp_core::{Kind, Type};
+
+pub struct ExternalAccounts(pub Arc<Directory>);
+
+impl Module for ExternalAccounts {
+    fn name(&self) -> &'static str {
+        "external accounts"
+    }
+
+    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
+        host.on_sent(self.clone());
+        host.on_received(self);
+    }
+}
+
+/// A client's subscription request ends among the hooks of sent stanzas.
+impl OnSent for ExternalAccounts {
+    fn on_sent<'a>(&'a self, routed: &'a mut RoutedStanza, router: &'a Arc<Router>) -> Answer<'a, Verdict> {
+        if routed.stanza.type_ == Type::Subscribe {
+            self.on_received(routed, router)
+        } else {
+            Answer::Now(Verdict::Pass)
+        }
+    }
+}
+
+impl OnReceived for ExternalAccounts {
+    fn on_received<'a>(
+        &'a self,
+        routed: &'a mut RoutedStanza,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, Verdict> {
+        let is_kept = routed.stanza.kind == Kind::Message || routed.stanza.type_ == Type::Subscribe;
+        let to = routed
+            .stanza
+            .to
+            .as_ref()
+            .filter(|to| is_kept && routed.recipient.is_none() && to.local().is_some());
+        let Some(to) = to.filter(|to| router.is_served(to.domain())).map(|to| to.bare()) else {
+            return Answer::Now(Verdict::Pass);
+        };
+        Answer::later(async move {
+            let looked_up = self.0.look_up(&to).await;
+            match (router.accounts.find(&to).get().await, looked_up) {
+                (Err(_), _) | (Ok(None), Err(_)) => {
+                    Verdict::Refuse(wait().with_text("the directory of accounts cannot be asked now"))
+                }
+                (Ok(recipient), _) => {
+                    routed.recipient = recipient;
+                    Verdict::Pass
+                }
+            }
+        })
+    }
+}

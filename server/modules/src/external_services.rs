@@ -1,0 +1,90 @@
+//! STUN and TURN servers for calls (XEP-0215), with passwords that coturn checks by a secret that it shares with this server.
+
+use std::sync::Arc;
+
+use arc_swap::ArcSwap;
+use aws_lc_rs::hmac;
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use meerkat_base::random::random_id;
+use meerkat_config::{Config, ExternalService};
+use meerkat_router::Router;
+use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
+use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult};
+use xmpp_core::{Element, StanzaError, date};
+
+pub struct ExternalServices {
+    pub live: Arc<ArcSwap<Config>>,
+}
+
+impl Module for ExternalServices {
+    fn name(&self) -> &'static str {
+        "external services"
+    }
+
+    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
+        for namespace in ["urn:xmpp:extdisco:2", "urn:xmpp:extdisco:1"] {
+            host.feature(namespace, Scope::Server);
+            host.answer_iq(namespace, Scope::Server, self.clone());
+        }
+    }
+}
+
+impl AnswerIq for ExternalServices {
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
+        Answer::Now(self.list(iq, router))
+    }
+}
+
+impl ExternalServices {
+    fn list(&self, iq: &Iq<'_>, router: &Router) -> IqResult {
+        iq.is_get()?;
+        iq.account().ok_or_else(|| StanzaError::forbidden().with_text("only for accounts of this server"))?;
+        let config = self.live.load();
+        let name = iq.query.name();
+        let namespace = iq.query.ns();
+        let wanted = match (name, iq.query.find("service", namespace)) {
+            ("services", _) => &iq.query,
+            ("credentials", Some(service)) => service,
+            _ => return Err(StanzaError::bad_request()),
+        };
+        let settings = &config.modules.external_services;
+        let all = settings.services.iter().map(|service| {
+            element(service, namespace, router.now() / 1000 + u64::from(settings.hours) * 3_600)
+        });
+        let fits = |service: &Element| {
+            ["type", "host", "port"]
+                .iter()
+                .all(|key| wanted.attribute(key).is_none_or(|value| service.attribute(key) == Some(value)))
+        };
+        let answer = Element::new(name, namespace)
+            .attr_opt("type", iq.query.attribute("type"))
+            .children(all.filter(fits));
+        if name == "credentials" && answer.nodes().is_empty() {
+            Err(StanzaError::item_not_found())
+        } else {
+            Ok(Some(answer))
+        }
+    }
+}
+
+/// The user is random: TURN sends it in the clear.
+fn element(service: &ExternalService, namespace: &str, expires_seconds: u64) -> Element {
+    let (port, transport) = service.endpoint();
+    let element = Element::new("service", namespace)
+        .attr("type", service.kind.as_str())
+        .attr("host", &service.host)
+        .attr("port", port.to_string())
+        .attr("transport", transport.as_str());
+    let Some(secret) = &service.secret else { return element };
+    let user = format!("{expires_seconds}:{}", random_id());
+    let password = hmac::sign(
+        &hmac::Key::new(hmac::HMAC_SHA1_FOR_LEGACY_USE_ONLY, secret.reveal().as_bytes()),
+        user.as_bytes(),
+    );
+    element
+        .attr("restricted", "true")
+        .attr("username", user)
+        .attr("password", STANDARD.encode(password))
+        .attr("expires", date::format_utc(expires_seconds * 1000))
+}

@@ -1,0 +1,295 @@
+//! Presence across a break between two servers. Presence is never saved, so that after a break each side may believe what
+//! is no longer so: sessions are shown anew, contacts are probed, and rooms are asked (XEP-0410).
+
+mod seen;
+#[cfg(test)]
+mod tests;
+
+use std::sync::{Arc, Once, Weak};
+use std::time::Duration;
+
+use cluster::{LostSession, Presence};
+use meerkat_router::Router;
+use meerkat_router::federation::{Destination, RouteEvent, Signal};
+use meerkat_router::hooks::registry::{Module, RegistryBuilder};
+use meerkat_router::hooks::{Answer, OnRemote, OnSession};
+use meerkat_router::presence_broadcast::{PresenceBroadcast, unavailable_from};
+use meerkat_router::session::{Delivery, Session};
+use parking_lot::Mutex;
+use tokio::time::{Instant, sleep};
+use xmpp_core::s2s::Pair;
+use xmpp_core::{Condition, Element, Jid, Stanza, Type, ns};
+
+use seen::{Seen, Sight};
+
+/// A contact's resource that a probe does not bring up again within this time is gone.
+const PROBED: Duration = Duration::from_secs(30);
+/// A domain that shows somebody here and is silent for so long is pinged.
+const SILENCE: Duration = Duration::from_secs(3_600);
+/// After so many stanzas the route gets a pause to send them.
+const SLICE: usize = 256;
+const PAUSE: Duration = Duration::from_millis(100);
+
+#[derive(Clone)]
+pub struct FederatedPresence {
+    seen: Arc<Mutex<Seen>>,
+    pings: Arc<Once>,
+}
+
+impl Default for FederatedPresence {
+    fn default() -> FederatedPresence {
+        FederatedPresence { seen: Arc::default(), pings: Arc::new(Once::new()) }
+    }
+}
+
+impl Module for FederatedPresence {
+    fn name(&self) -> &'static str {
+        "federated presence"
+    }
+
+    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
+        host.on_remote(self.clone());
+        host.on_session(self);
+    }
+}
+
+impl OnRemote for FederatedPresence {
+    fn on_route(&self, destination: &Destination, event: RouteEvent, router: &Arc<Router>) {
+        if let Destination::Server(pair) = destination {
+            self.pings.call_once(|| _ = tokio::spawn(self.clone().ping_silent(Arc::downgrade(router))));
+            tokio::spawn(self.clone().follow(pair.clone(), event, router.clone()));
+        }
+    }
+
+    fn on_presence(&self, session: &Session, presence: &Stanza, router: &Router) {
+        let Some(from) = presence.from.as_ref() else { return };
+        let Some(pair) = pair_with(session, from.domain(), router) else { return };
+        let sight = match presence.payload.get("x", ns::MUC_USER) {
+            None => Sight::Available(Instant::now()),
+            Some(x) if x.elements().any(|status| status.attribute("code") == Some("110")) => {
+                Sight::OwnOccupant
+            }
+            // A client forgets the other occupants with the room.
+            Some(_) => return,
+        };
+        let mut seen = self.seen.lock();
+        match presence.type_ {
+            _ if session.ended().is_some() => {}
+            Type::None => seen.insert(&pair, session.id, from, sight),
+            Type::Unavailable => {
+                _ = seen.remove(&pair, session.id, |jid, _| jid == from || jid.bare_str() == from.as_str())
+            }
+            _ => seen.join(&pair, session.id),
+        }
+    }
+}
+
+impl OnSession for FederatedPresence {
+    fn on_available<'a>(&'a self, session: &'a Arc<Session>, router: &'a Arc<Router>) -> Answer<'a, ()> {
+        self.join_contacts(session, router);
+        Answer::Now(())
+    }
+
+    fn on_transfer_out(&self, session: &Session) -> Option<String> {
+        let line = |(jid, sight): (&Jid, &Sight)| {
+            format!("{}{jid}\n", if *sight == Sight::OwnOccupant { 'o' } else { 'a' })
+        };
+        Some(self.seen.lock().of_session(session.id).map(line).collect::<String>())
+            .filter(|lines| !lines.is_empty())
+    }
+
+    fn on_transfer_in(&self, session: &Arc<Session>, known: Option<&str>, router: &Arc<Router>) {
+        self.join_contacts(session, router);
+        for (kind, jid) in known.unwrap_or_default().lines().filter_map(|line| line.split_at_checked(1)) {
+            let Ok(jid) = Jid::parse(jid) else { continue };
+            let Some(pair) = pair_with(session, jid.domain(), router) else { continue };
+            let sight = if kind == "o" { Sight::OwnOccupant } else { Sight::Available(Instant::now()) };
+            self.seen.lock().insert(&pair, session.id, &jid, sight);
+        }
+    }
+
+    fn on_ended<'a>(&'a self, session: &'a Arc<Session>, _: &'a Arc<Router>) -> Answer<'a, ()> {
+        self.seen.lock().leave(session.id);
+        Answer::Now(())
+    }
+
+    /// The owner node of each account tells its remote contacts.
+    fn on_node_down<'a>(&'a self, gone: &'a [LostSession], router: &'a Arc<Router>) -> Answer<'a, ()> {
+        Answer::later(async move {
+            for LostSession { entry, .. } in gone {
+                let (from, account) = (&entry.jid, entry.jid.bare());
+                if entry.presence == Presence::None || router.cluster.owner_node(&account) != router.node() {
+                    continue;
+                }
+                let Ok(Some(own)) = router.accounts.find(&account).get().await else { continue };
+                if router.shown_at(from).is_none() {
+                    let end = PresenceBroadcast {
+                        stanza: &unavailable_from(from),
+                        from,
+                        own: Some(&own),
+                        time: router.now(),
+                    };
+                    let viewers = own
+                        .contacts()
+                        .iter()
+                        .filter(|c| c.subscription.from() && !router.is_served(c.jid.domain()));
+                    viewers.for_each(|contact| end.to_remote(&contact.jid, router));
+                }
+            }
+        })
+    }
+}
+
+impl FederatedPresence {
+    fn join_contacts(&self, session: &Session, router: &Router) {
+        let info = session.info.load();
+        let contacts = info.iter().flat_map(|info| info.contacts().iter());
+        for pair in contacts.filter_map(|contact| pair_with(session, contact.jid.domain(), router)) {
+            let mut seen = self.seen.lock();
+            if session.ended().is_none() {
+                seen.join(&pair, session.id);
+            }
+        }
+    }
+
+    async fn follow(self, pair: Pair, event: RouteEvent, router: Arc<Router>) {
+        let (began, ids) = (Instant::now(), self.seen.lock().sessions(&pair));
+        let sessions = || ids.iter().filter_map(|id| router.sessions.find(*id));
+        if event == RouteEvent::Lost {
+            return sessions().for_each(|session| self.show_gone(&pair, &session, &router, |_, _| true));
+        }
+        let mut stanzas = 0;
+        for id in &ids {
+            let Some(session) = router.sessions.find(*id) else { continue };
+            stanzas += self.ask_rooms(&pair, &session, &router);
+            if event == RouteEvent::Reopened {
+                stanzas += show_and_probe(&pair, &session, &router);
+            }
+            if stanzas >= SLICE {
+                stanzas = 0;
+                sleep(PAUSE).await;
+            }
+        }
+        if event == RouteEvent::Reopened {
+            sleep(PROBED).await;
+            for session in sessions() {
+                let Some(own) = session.info.load_full() else { continue };
+                let was_probed =
+                    |jid: &Jid| own.contact(&jid.bare()).is_some_and(|contact| contact.subscription.to());
+                self.show_gone(&pair, &session, &router, |jid, came| came < began && was_probed(jid));
+            }
+        }
+    }
+
+    fn show_gone(
+        &self,
+        pair: &Pair,
+        session: &Session,
+        router: &Router,
+        is_gone: impl Fn(&Jid, Instant) -> bool,
+    ) {
+        // Under the lock, so that presence that comes meanwhile comes behind it.
+        let mut seen = self.seen.lock();
+        for jid in seen.remove(
+            pair,
+            session.id,
+            |jid, sight| matches!(sight, Sight::Available(came) if is_gone(jid, came)),
+        ) {
+            session.put(Arc::new(Delivery::new(
+                unavailable_from(&jid).with_to(session.jid.to_bare()),
+                router.now(),
+            )));
+        }
+    }
+
+    /// Gives the number of rooms.
+    fn ask_rooms(&self, pair: &Pair, session: &Arc<Session>, router: &Arc<Router>) -> usize {
+        let seen = self.seen.lock();
+        let rooms = seen
+            .of_session(session.id)
+            .filter(|(jid, sight)| **sight == Sight::OwnOccupant && jid.domain() == pair.theirs.as_str());
+        let mut count = 0;
+        for (occupant, _) in rooms {
+            tokio::spawn(self.clone().self_ping(
+                pair.clone(),
+                occupant.clone(),
+                session.clone(),
+                router.clone(),
+            ));
+            count += 1;
+        }
+        count
+    }
+
+    async fn self_ping(self, pair: Pair, occupant: Jid, session: Arc<Session>, router: Arc<Router>) {
+        use Condition::*;
+        let is_out = match ping(&session.jid, &occupant, &router).await {
+            // XEP-0410 section 3.2: the answer of a client that knows no ping, or none at all.
+            None | Some(ServiceUnavailable | FeatureNotImplemented) => false,
+            Some(RemoteServerNotFound | RemoteServerTimeout | ResourceConstraint) => false,
+            // `item-not-found` too, which a room gives that is gone: after a change of nick the old one is no longer seen.
+            Some(_) => true,
+        };
+        if is_out && !self.seen.lock().remove(&pair, session.id, |jid, _| *jid == occupant).is_empty() {
+            let item = Element::new("item", ns::MUC_USER).attr("affiliation", "none").attr("role", "none");
+            let statuses = ["110", "333"].map(|code| Element::new("status", ns::MUC_USER).attr("code", code));
+            let x = Element::new("x", ns::MUC_USER).child(item).children(statuses);
+            session.set_directed(&occupant, false, 0);
+            let out = unavailable_from(&occupant).with_to(session.jid.clone()).with_child(&x);
+            session.put(Arc::new(Delivery::new(out, router.now())));
+        }
+    }
+
+    async fn ping_silent(self, router: Weak<Router>) {
+        loop {
+            sleep(SILENCE / 12).await;
+            let Some(router) = router.upgrade() else { return };
+            for pair in self.seen.lock().take_silent(SILENCE) {
+                let router = router.clone();
+                tokio::spawn(async move {
+                    let error = ping(&pair.ours, &pair.theirs, &router).await;
+                    if let Some(Condition::RemoteServerNotFound | Condition::RemoteServerTimeout) = error {
+                        router.signal_pair(&pair, Signal::Resync);
+                    }
+                });
+            }
+        }
+    }
+}
+
+/// Gives the number of stanzas, at most.
+fn show_and_probe(pair: &Pair, session: &Session, router: &Router) -> usize {
+    let _turn = session.presence_lock.lock();
+    let (Some(presence), Some(own)) = (session.presence(), session.info.load_full()) else { return 0 };
+    let shown = PresenceBroadcast {
+        stanza: &presence.stanza,
+        from: &session.jid,
+        own: Some(&own),
+        time: router.now(),
+    };
+    let mut stanzas = 0;
+    for contact in own.contacts().iter().filter(|contact| contact.jid.domain() == pair.theirs.as_str()) {
+        if contact.subscription.from() {
+            shown.to_remote(&contact.jid, router);
+        }
+        if contact.subscription.to() {
+            router.probe(&own, &contact.jid);
+        }
+        stanzas += 2;
+    }
+    stanzas
+}
+
+/// Gives the error, if the answer is one.
+async fn ping(from: &Jid, to: &Jid, router: &Arc<Router>) -> Option<Condition> {
+    let ping = Stanza::iq(Type::Get, "").with_from(from.clone()).with_to(to.clone());
+    match router.send_and_wait(ping.with_child(&Element::new("ping", ns::PING))).await {
+        Some(answer) => answer.error().map(|error| error.condition),
+        None => Some(Condition::RemoteServerTimeout),
+    }
+}
+
+fn pair_with(session: &Session, theirs: &str, router: &Router) -> Option<Pair> {
+    let ours = session.jid.domain();
+    (theirs != ours && !router.is_ours(theirs)).then(|| Pair::new(ours, theirs))?
+}

@@ -1,0 +1,78 @@
+//! The read position that an account sets outside its archive: by the inbox's own requests, or by Message Displayed
+//! Synchronization (XEP-0490), which clients use even when they send no markers.
+
+use std::collections::HashMap;
+
+use meerkat_base::time::Millis;
+use meerkat_router::StanzaIds;
+use meerkat_storage::inbox::ReadMark;
+use meerkat_storage::pubsub::{ItemFilter, NodeFilter};
+use meerkat_storage::{AccountNumber, MessageId, Store, StoreError};
+use xmpp_core::{BareJid, Element, ns};
+
+/// The newest items of the PEP node that are read.
+const ITEMS: u64 = 10_000;
+
+/// The stanza id and the publication time of each conversation's item, by JID.
+pub struct Synchronized(HashMap<String, (String, Millis)>);
+
+/// The read position of one conversation.
+#[derive(Clone, Copy)]
+pub struct ReadPosition {
+    pub mark: Option<ReadMark>,
+    displayed: MessageId,
+    displayed_at: Millis,
+}
+
+impl Synchronized {
+    pub async fn read(store: &dyn Store, account: &BareJid) -> Result<Synchronized, StoreError> {
+        let nodes = store.pubsub().find_nodes(NodeFilter::Named(account, ns::DISPLAYED), None, 1).await?;
+        let Some(node) = nodes.first() else { return Ok(Synchronized(HashMap::new())) };
+        let filter = ItemFilter {
+            node: node.at.number,
+            ids: None,
+            after: 0,
+            before: node.counters.sequence + 1,
+            since: 0,
+            newest: true,
+            limit: ITEMS,
+            with_payloads: true,
+        };
+        let items = store.pubsub().find_items(filter).await?.into_iter().filter_map(|item| {
+            let displayed = Element::parse(&item.payload).ok()?;
+            let id = displayed.find("stanza-id", ns::STANZA_ID)?.attribute("id")?.to_owned();
+            Some((item.id, (id, item.published)))
+        });
+        Ok(Synchronized(items.collect()))
+    }
+
+    /// `archive` holds the conversation: the account's own, or a room's.
+    pub fn position(
+        &self,
+        peer: &BareJid,
+        archive: AccountNumber,
+        mark: Option<ReadMark>,
+        ids: &StanzaIds,
+    ) -> ReadPosition {
+        let item = self.0.get(peer.as_str()).and_then(|(id, time)| Some((ids.decode(archive, id)?, *time)));
+        let (displayed, displayed_at) = item.unwrap_or_default();
+        ReadPosition { mark, displayed, displayed_at }
+    }
+}
+
+impl ReadPosition {
+    /// Drops an "unread" mark that later reading has cancelled. `seen` is the time of the last own message or marker.
+    pub fn as_of(self, seen: Millis) -> ReadPosition {
+        let mark = self.mark.filter(|mark| mark.unread == 0 || mark.time >= seen.max(self.displayed_at));
+        ReadPosition { mark, ..self }
+    }
+
+    /// Messages up to this one are read, or are counted by [`ReadPosition::marked_unread`].
+    pub fn counted_to(self) -> MessageId {
+        self.mark.map_or(self.displayed, |mark| mark.last.max(self.displayed))
+    }
+
+    pub fn marked_unread(self) -> u64 {
+        self.mark.map_or(0, |mark| mark.unread)
+    }
+}

@@ -1,0 +1,99 @@
+//! Accounts make invitations (XEP-0401).
+
+use std::sync::Arc;
+
+use arc_swap::ArcSwap;
+use meerkat_base::future::Fut;
+use meerkat_config::{Config, DirectoryKind, Inviters};
+use meerkat_router::Router;
+use meerkat_router::hooks::ad_hoc::{Commands, Completed, Offered};
+use meerkat_router::hooks::registry::{Module, RegistryBuilder};
+use meerkat_router::hooks::{Iq, OnAccountRemoval};
+use meerkat_services::invites::Invites;
+use meerkat_storage::StoreFut;
+use meerkat_storage::invites::Invite;
+use xmpp_core::forms::{self, Submitted};
+use xmpp_core::{BareJid, Element, date};
+
+const INVITE: &str = "urn:xmpp:invite#invite";
+const CREATE_ACCOUNT: &str = "urn:xmpp:invite#create-account";
+
+pub struct InvitesModule {
+    pub invites: Arc<Invites>,
+    pub live: Arc<ArcSwap<Config>>,
+}
+
+impl Module for InvitesModule {
+    fn name(&self) -> &'static str {
+        "invites"
+    }
+
+    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
+        host.commands(self.clone());
+        host.on_account_removal(self);
+    }
+}
+
+impl Commands for InvitesModule {
+    fn offered(&self, iq: &Iq<'_>) -> Vec<Offered> {
+        let is_own = iq.account().is_some() && iq.from.domain() == iq.to();
+        vec![
+            Offered { node: INVITE, name: "Invite a contact", is_allowed: is_own },
+            Offered {
+                node: CREATE_ACCOUNT,
+                name: "Invite to make an account",
+                is_allowed: is_own && self.makes_accounts(iq),
+            },
+        ]
+    }
+
+    fn form(&self, node: &str) -> Option<Element> {
+        let fields = [
+            forms::field("text-single", "username", "Name; else they choose one"),
+            forms::boolean_field("roster-subscription", "Become contacts", false),
+        ];
+        (node == CREATE_ACCOUNT).then(|| forms::form("form", CREATE_ACCOUNT).children(fields))
+    }
+
+    fn execute<'a>(
+        &'a self,
+        node: &'a str,
+        form: Submitted<'a>,
+        iq: &'a Iq<'a>,
+        _: &'a Arc<Router>,
+    ) -> Fut<'a, Completed> {
+        Box::pin(async move {
+            let invite = Invite {
+                domain: iq.to().to_owned(),
+                inviter: Some(iq.from.bare()),
+                username: form.parse("username")?.filter(|_| node == CREATE_ACCOUNT),
+                registers: self.makes_accounts(iq),
+                subscribes: node == INVITE || form.boolean("roster-subscription")? == Some(true),
+                uses: 1,
+                ..Invite::default()
+            };
+            let link = self.invites.create(invite).await?;
+            let result = forms::form("result", "urn:xmpp:invite#invitation")
+                .child(forms::text_field("uri", "For an app", link.uri))
+                .children(link.page.map(|url| forms::text_field("landing-url", "For a browser", url)))
+                .child(forms::text_field("expire", "Good until", date::format_utc(link.expires)));
+            Ok(vec![result])
+        })
+    }
+}
+
+impl OnAccountRemoval for InvitesModule {
+    fn on_account_removal<'a>(&'a self, account: &'a BareJid, _: &'a Arc<Router>) -> StoreFut<'a, ()> {
+        Box::pin(async move {
+            self.invites.remove(|_, invite| invite.inviter.as_ref() == Some(account)).await.map(drop)
+        })
+    }
+}
+
+impl InvitesModule {
+    fn makes_accounts(&self, iq: &Iq<'_>) -> bool {
+        let config = self.live.load();
+        config.directory(iq.to()) == DirectoryKind::Internal
+            && (config.modules.invites.who == Inviters::Everybody || iq.is_from_admin(&config))
+    }
+}

@@ -1,0 +1,178 @@
+//! Message archives (XEP-0313) with preferences (XEP-0441): what an account sends and receives is kept, and
+//! read again a page at a time.
+
+mod preferences;
+mod resent;
+mod retraction;
+mod retries;
+
+use std::sync::Arc;
+
+use arc_swap::ArcSwap;
+use meerkat_config::Config;
+use meerkat_router::Router;
+use meerkat_router::account_cache::AccountInfo;
+use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
+use meerkat_router::hooks::{
+    Answer, AnswerIq, Iq, IqResult, OnReceived, OnSent, RoutedStanza, Target, Verdict,
+};
+use meerkat_router::storable::is_archived;
+use meerkat_services::archive::reference::is_retraction;
+use meerkat_services::archive::{self, MAM_1, Source};
+use meerkat_storage::archive::RemoteJidHash;
+use xmpp_core::{Jid, Kind, StanzaError, ns};
+
+use resent::Resent;
+pub use retraction::Retractions;
+use retries::Retries;
+
+pub struct Mam {
+    live: Arc<ArcSwap<Config>>,
+    retries: Retries,
+    resent: Resent,
+    retractions: Retractions,
+}
+
+impl Mam {
+    pub fn new(live: Arc<ArcSwap<Config>>) -> Mam {
+        Mam {
+            live,
+            retries: Retries::default(),
+            resent: Resent::default(),
+            retractions: Retractions::default(),
+        }
+    }
+
+    fn keeps(&self, account: &AccountInfo, peer: &Jid) -> bool {
+        account.archives(peer, self.live.load().modules.mam.default)
+    }
+
+    fn archive_sent<'a>(
+        &'a self,
+        routed: &'a mut RoutedStanza,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, Verdict> {
+        let Some(account) = routed.sender_account.clone().filter(|_| is_archived(&routed.stanza)) else {
+            return Answer::Now(Verdict::Pass);
+        };
+        let to = routed.stanza.to.clone().unwrap_or_else(|| account.jid.jid());
+        if self.keeps(&account, &to) {
+            let owner = routed.owner(account.number);
+            (owner.role.archived, owner.role.sent, owner.peer) = (true, true, RemoteJidHash::of(&to.bare()));
+        }
+        self.retries.check(routed, router)
+    }
+
+    fn archive_received<'a>(
+        &'a self,
+        routed: &'a mut RoutedStanza,
+        router: &'a Router,
+    ) -> Answer<'a, Verdict> {
+        // If the sender's archive keeps the message, its payload has been checked already.
+        let is_kept = routed.owners.iter().any(|owner| owner.role.sent) || is_archived(&routed.stanza);
+        let recipient = routed.recipient.clone().filter(|_| is_kept);
+        if let Some((recipient, from)) = recipient.zip(routed.stanza.from.clone())
+            && self.keeps(&recipient, &from)
+        {
+            let owner = routed.owner(recipient.number);
+            // From an account to itself: one entry, with itself (delivery: message-to-self).
+            (owner.role.archived, owner.peer) = (true, RemoteJidHash::of(&from.bare()));
+            let owner = *owner;
+            return self.resent.check(routed, owner, router);
+        }
+        Answer::Now(Verdict::Pass)
+    }
+}
+
+impl Module for Mam {
+    fn name(&self) -> &'static str {
+        "mam"
+    }
+
+    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
+        host.archives();
+        host.on_sent(self.clone());
+        host.on_received(self.clone());
+        // XEP-0313 section 7 names the account. Profanity looks only at the domain, and so does Siskin's feature list.
+        for feature in [ns::MAM, ns::MAM_EXTENDED, MAM_1, ns::RETRACTION, retraction::TOMBSTONES] {
+            host.feature(feature, Scope::Both);
+        }
+        host.feature(ns::RSM, Scope::Account);
+        host.answer_iq(MAM_1, Scope::Both, self.clone());
+        host.answer_iq(ns::MAM, Scope::Both, self);
+    }
+}
+
+/// The sender's archive keeps what it sent, whatever becomes of it on its way (delivery: saved-first).
+impl OnSent for Mam {
+    fn on_sent<'a>(&'a self, routed: &'a mut RoutedStanza, router: &'a Arc<Router>) -> Answer<'a, Verdict> {
+        if routed.stanza.kind != Kind::Message {
+            return Answer::Now(Verdict::Pass);
+        }
+        if !is_retraction(&routed.stanza) {
+            return self.archive_sent(routed, router);
+        }
+        Answer::later(async move {
+            match self.retractions.on_sent(routed, router).get().await {
+                Verdict::Pass => self.archive_sent(routed, router).get().await,
+                refusal => refusal,
+            }
+        })
+    }
+}
+
+impl OnReceived for Mam {
+    fn on_received<'a>(
+        &'a self,
+        routed: &'a mut RoutedStanza,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, Verdict> {
+        if routed.stanza.kind != Kind::Message {
+            return Answer::Now(Verdict::Pass);
+        }
+        if !retraction::is_remote_retraction(routed) {
+            return self.archive_received(routed, router);
+        }
+        Answer::later(async move {
+            match self.retractions.on_received(routed, router).get().await {
+                Verdict::Pass => self.archive_received(routed, router).get().await,
+                refusal => refusal,
+            }
+        })
+    }
+}
+
+impl AnswerIq for Mam {
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
+        let account = match &iq.target {
+            Target::Own(account) => account.clone(),
+            // XEP-0313 section 8. Whether there is such an account is nobody's business.
+            Target::Other { .. } | Target::Nobody(_) => return Answer::Now(Err(StanzaError::forbidden())),
+            // The domain advertises the feature, so it answers its own clients from their archives.
+            Target::Server(domain) if iq.from.domain() == domain => {
+                match iq.session.and_then(|session| session.info.load_full()) {
+                    Some(account) => account,
+                    None => return Answer::Now(Err(StanzaError::service_unavailable())),
+                }
+            }
+            Target::Server(_) | Target::Service(_) => {
+                return Answer::Now(Err(StanzaError::service_unavailable()));
+            }
+        };
+        match (iq.query.name(), iq.is_set) {
+            ("prefs", false) => Answer::Now(Ok(Some(self.preferences(&account, iq.query.ns())))),
+            ("prefs", true) => {
+                Answer::later(async move { self.set_preferences(&account, &iq.query, router).await })
+            }
+            _ => Answer::later(async move {
+                let session = iq.session.ok_or_else(StanzaError::service_unavailable)?;
+                let source = Source { number: account.number, jid: account.jid.clone(), room: None };
+                let config = self.live.load_full();
+                let (results, fin) =
+                    archive::answer(&source, &iq.query, iq.is_set, iq.from, &config.modules.mam, router)
+                        .await?;
+                archive::send_before(iq, session, results, fin)
+            }),
+        }
+    }
+}

@@ -1,0 +1,89 @@
+//! A server whose stream broke sends again what was not confirmed, perhaps to another node or to a later process. A message
+//! with that server's `<delay/>` is therefore looked for in its recipient's archive (delivery: sent-again).
+
+use std::num::NonZeroUsize;
+
+use ahash::HashMap;
+use lru::LruCache;
+use meerkat_base::time::Millis;
+use meerkat_router::federation::fingerprint;
+use meerkat_router::hooks::{Answer, RoutedStanza, Sender, Verdict};
+use meerkat_router::{Router, wait};
+use meerkat_storage::archive::{End, Filter};
+use meerkat_storage::{Owner, StoreError};
+use parking_lot::Mutex;
+use xmpp_core::{Stanza, date, ns};
+
+/// Messages of a conversation that are looked through, and how many of them are read at a time.
+const LATEST: usize = 4_096;
+const PAGE: usize = 128;
+/// Conversations whose latest are remembered.
+const CONVERSATIONS: NonZeroUsize = NonZeroUsize::new(1_024).unwrap();
+/// The other server's clock may be so far ahead. An equal message from before that is an earlier one with the same id.
+const SKEW: Millis = 5_000;
+
+/// The time at which each fingerprint was archived.
+type Latest = HashMap<u64, Millis>;
+
+/// By stream, recipient and sender: the archive as it was before that stream's first delayed message.
+pub struct Resent(Mutex<LruCache<[u64; 3], Latest>>);
+
+impl Default for Resent {
+    fn default() -> Resent {
+        Resent(Mutex::new(LruCache::new(CONVERSATIONS)))
+    }
+}
+
+impl Resent {
+    pub fn check<'a>(
+        &'a self,
+        routed: &RoutedStanza,
+        owner: Owner,
+        router: &'a Router,
+    ) -> Answer<'a, Verdict> {
+        let Sender::Remote(receipt) = &routed.sender else { return Answer::Now(Verdict::Pass) };
+        let delayed = sent_at(&routed.stanza)
+            .and_then(|sent| Some((sent.saturating_sub(SKEW), fingerprint(&routed.stanza)?)));
+        let Some((since, fingerprint)) = delayed else { return Answer::Now(Verdict::Pass) };
+        let verdict = move |latest: &mut Latest| match latest.remove(&fingerprint) {
+            Some(time) if time >= since => {
+                router.metrics.remote.duplicates.add(1);
+                Verdict::Drop
+            }
+            _ => Verdict::Pass,
+        };
+        let key = [receipt.inbound.id, owner.account.0, owner.peer.0];
+        if let Some(latest) = self.0.lock().get_mut(&key) {
+            return Answer::Now(verdict(latest));
+        }
+        Answer::later(async move {
+            match read(owner, since, router).await {
+                Ok(latest) => verdict(self.0.lock().get_or_insert_mut(key, || latest)),
+                Err(_) => Verdict::Refuse(wait()),
+            }
+        })
+    }
+}
+
+async fn read(owner: Owner, since: Millis, router: &Router) -> Result<Latest, StoreError> {
+    router.until_saves_settle().await?;
+    let mut filter = Filter { with: Some(owner.peer), start: Some(since), ..Filter::default() };
+    let mut latest = Latest::default();
+    for _ in 0..LATEST / PAGE {
+        let page = router.store.archived(owner.account, &filter, End::Newest, PAGE).await?;
+        for saved in page.iter().rev() {
+            if let Some(fingerprint) = Stanza::read(&saved.stanza).ok().as_ref().and_then(fingerprint) {
+                latest.entry(fingerprint).or_insert(saved.time);
+            }
+        }
+        if page.len() < PAGE {
+            break;
+        }
+        filter.before = page.first().map(|oldest| oldest.id);
+    }
+    Ok(latest)
+}
+
+fn sent_at(stanza: &Stanza) -> Option<Millis> {
+    date::parse_utc(stanza.payload.get("delay", ns::DELAY)?.attribute("stamp")?)
+}

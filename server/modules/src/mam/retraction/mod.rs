@@ -1,0 +1,147 @@
+//! Message Retraction (XEP-0424) in one-to-one chats: tombstones replace the original and its corrections.
+//!
+//! The two archives and the offline queue share one stored copy of a message, so one write replaces it in all of them.
+
+mod search;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use meerkat_router::account_cache::privacy::Traffic;
+use meerkat_router::hooks::registry::{Module, RegistryBuilder};
+use meerkat_router::hooks::{Answer, OnReceived, OnSent, RoutedStanza, Verdict};
+use meerkat_router::{Router, wait};
+use meerkat_services::archive::reference::{Reference, is_retraction};
+use meerkat_storage::{StoreError, Write};
+use tokio::sync::Semaphore;
+use tokio::time::{sleep, timeout};
+use xmpp_core::{Element, Kind, Type, date, ns};
+
+use search::{Candidate, Search};
+
+pub const TOMBSTONES: &str = "urn:xmpp:message-retract:1#tombstone";
+
+/// The time that a retraction waits for the earlier messages of its sender to be saved.
+const SAVE_TIMEOUT: Duration = Duration::from_secs(10);
+/// Only a client's session signals that moment. For a server or a component it is polled.
+const SAVE_POLL: Duration = Duration::from_millis(5);
+
+/// A part of the MAM module. Without archives it is a module of its own, for the offline queue.
+pub struct Retractions {
+    /// One permit: retractions with unknown ids must not occupy more than one database connection with long searches.
+    deep_search: Semaphore,
+}
+
+impl Default for Retractions {
+    fn default() -> Retractions {
+        Retractions { deep_search: Semaphore::new(1) }
+    }
+}
+
+impl Module for Retractions {
+    fn name(&self) -> &'static str {
+        "retraction"
+    }
+
+    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
+        host.on_sent(self.clone());
+        host.on_received(self);
+    }
+}
+
+impl OnSent for Retractions {
+    fn on_sent<'a>(&'a self, routed: &'a mut RoutedStanza, router: &'a Arc<Router>) -> Answer<'a, Verdict> {
+        if !is_retraction(&routed.stanza) {
+            return Answer::Now(Verdict::Pass);
+        }
+        Answer::later(async move {
+            match self.apply(routed, router).await {
+                Ok(()) => Verdict::Pass,
+                Err(_) => Verdict::Refuse(routed.refusal_if_unchecked()),
+            }
+        })
+    }
+}
+
+impl OnReceived for Retractions {
+    fn on_received<'a>(
+        &'a self,
+        routed: &'a mut RoutedStanza,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, Verdict> {
+        if !is_remote_retraction(routed) {
+            return Answer::Now(Verdict::Pass);
+        }
+        Answer::later(async move {
+            match self.apply(routed, router).await {
+                Ok(()) => Verdict::Pass,
+                Err(_) => Verdict::Refuse(wait()),
+            }
+        })
+    }
+}
+
+/// The retraction of a local sender is applied when it is sent, and not again when it is received.
+#[inline]
+pub fn is_remote_retraction(routed: &RoutedStanza) -> bool {
+    routed.sender_account.is_none() && is_retraction(&routed.stanza)
+}
+
+impl Retractions {
+    /// Applies a retraction to the messages that this server stores. It changes nothing if its original is unknown or
+    /// has another sender.
+    async fn apply(&self, routed: &RoutedStanza, router: &Router) -> Result<(), StoreError> {
+        let retraction = &routed.stanza;
+        let (Kind::Message, Type::None | Type::Normal | Type::Chat) = (retraction.kind, retraction.type_)
+        else {
+            return Ok(());
+        };
+        let (Some(Reference::Retraction(target)), Some(from)) = (Reference::of(retraction), &retraction.from)
+        else {
+            return Ok(());
+        };
+        until_in_order(routed).await?;
+        let to = retraction.to.as_ref().unwrap_or(from).bare();
+        let recipient = match router.is_served(to.domain()) {
+            true => router.accounts.find(&to).get().await?,
+            false => None,
+        };
+        // The stored copy is shared, and a blocked sender must not erase what the recipient has reported.
+        if recipient.as_ref().is_some_and(|recipient| recipient.denies(None, Traffic::Message, from)) {
+            return Ok(());
+        }
+        let mut search = Search::new(retraction, from.bare(), target, &self.deep_search, router);
+        if let Some(sender) = &routed.sender_account {
+            search.read_archive(sender.number, &to).await?;
+        }
+        if let Some(recipient) = recipient {
+            search.read_archive(recipient.number, &from.bare()).await?;
+            search.read_offline_queue(recipient.number).await?;
+        }
+        let retracted = Element::new("retracted", ns::RETRACTION)
+            .attr_opt("id", retraction.id.as_deref())
+            .attr("stamp", date::format_utc(routed.time));
+        for (id, Candidate { remainder, owners, .. }) in search.into_versions() {
+            let Some(remainder) = remainder else { continue };
+            let mut bytes = Vec::new();
+            remainder.with_child(&retracted).write(&mut bytes);
+            router.store.write(Write::Retract { id, tombstone: bytes.into(), owners }).await?;
+        }
+        Ok(())
+    }
+}
+
+/// The original may still be in the commit queue, where no search finds it.
+async fn until_in_order(routed: &RoutedStanza) -> Result<(), StoreError> {
+    let saved = async {
+        if let Some(session) = routed.session() {
+            return session.inbound.until_empty().await;
+        }
+        while !routed.is_in_order() {
+            sleep(SAVE_POLL).await;
+        }
+    };
+    timeout(SAVE_TIMEOUT, saved)
+        .await
+        .map_err(|_| StoreError::Unavailable("earlier messages are not saved yet".to_owned()))
+}

@@ -1,0 +1,86 @@
+//! A client that lost its connection may send a message again that the server has already (delivery: client-retry).
+//! For a minute after a session's bind, a message that equals one of its account's latest is acknowledged and dropped.
+
+use std::collections::HashSet;
+use std::num::NonZeroUsize;
+use std::sync::Arc;
+use std::time::Duration;
+
+use cluster::SessionId;
+use lru::LruCache;
+use meerkat_router::hooks::{Answer, RoutedStanza, Verdict};
+use meerkat_router::session::Session;
+use meerkat_router::{RETRY_MAX_AGE, Router, retry_fingerprint};
+use meerkat_storage::archive::{End, Filter};
+use meerkat_storage::{AccountNumber, StoreError};
+use parking_lot::Mutex;
+use tokio::time::{Instant, sleep};
+use xmpp_core::Stanza;
+
+/// Among how many of the sender's latest messages the original is looked for.
+const LATEST: usize = 1024;
+/// Sessions whose latest messages are cached; for others they are read again.
+const SESSIONS: NonZeroUsize = NonZeroUsize::new(1024).unwrap();
+/// How long the check waits for a database that is unavailable, as during a switchover, before the stream is ended.
+const PATIENCE: Duration = Duration::from_secs(5);
+const READ_AGAIN: Duration = Duration::from_millis(250);
+
+/// The fingerprints of the messages that each session's account had sent before.
+pub struct Retries(Mutex<LruCache<SessionId, HashSet<u64>>>);
+
+impl Default for Retries {
+    fn default() -> Retries {
+        Retries(Mutex::new(LruCache::new(SESSIONS)))
+    }
+}
+
+impl Retries {
+    /// Drops a message that was sent before, which counts it.
+    pub fn check<'a>(&'a self, routed: &'a RoutedStanza, router: &'a Arc<Router>) -> Answer<'a, Verdict> {
+        let session = routed.session().filter(|_| routed.may_be_retry());
+        let Some((session, fingerprint)) =
+            session.and_then(|session| Some((session, retry_fingerprint(&routed.stanza)?)))
+        else {
+            return Answer::Now(Verdict::Pass);
+        };
+        let verdict = move |is_retry: bool| {
+            if !is_retry {
+                return Verdict::Pass;
+            }
+            router.deliver_original(&routed.stanza.to.as_ref().unwrap_or(&session.jid).bare());
+            Verdict::Drop
+        };
+        let cached = self.0.lock().get(&session.id).map(|latest| latest.contains(&fingerprint));
+        if let Some(is_retry) = cached {
+            return Answer::Now(verdict(is_retry));
+        }
+        Answer::later(async move {
+            let Ok(latest) = read_patiently(session, router).await else {
+                return Verdict::Refuse(routed.refusal_if_unchecked());
+            };
+            let is_retry = latest.contains(&fingerprint);
+            self.0.lock().put(session.id, latest);
+            verdict(is_retry)
+        })
+    }
+}
+
+/// A client without stream management gets a temporary error instead, and gets it at once.
+async fn read_patiently(session: &Session, router: &Router) -> Result<HashSet<u64>, StoreError> {
+    let deadline = Instant::now() + PATIENCE;
+    loop {
+        match read(session.account, router).await {
+            Err(_) if session.inbound.is_managed() && Instant::now() < deadline => sleep(READ_AGAIN).await,
+            latest => return latest,
+        }
+    }
+}
+
+async fn read(owner: AccountNumber, router: &Router) -> Result<HashSet<u64>, StoreError> {
+    router.until_saves_settle().await?;
+    let start = Some(router.now().saturating_sub(RETRY_MAX_AGE));
+    let filter = Filter { sent: true, start, ..Filter::default() };
+    let latest = router.store.archived(owner, &filter, End::Newest, LATEST).await?;
+    let stanzas = latest.iter().filter_map(|message| Stanza::read(&message.stanza).ok());
+    Ok(stanzas.filter_map(|stanza| retry_fingerprint(&stanza)).collect())
+}

@@ -1,0 +1,224 @@
+//! A room's configuration, and its form (XEP-0045 section 16.5.3).
+
+use meerkat_config::Muc;
+use serde::{Deserialize, Serialize};
+use xmpp_core::forms::{self, Submitted, boolean_field, field, option, text_field, value};
+use xmpp_core::{Element, StanzaError};
+
+use super::affiliation::Role;
+
+const FORM_TYPE: &str = "http://jabber.org/protocol/muc#roomconfig";
+const HISTORY: &str = "muc#maxhistoryfetch";
+const MAX_HISTORY: u32 = 100;
+/// Of a subject, a description, a reason.
+pub const TEXT_BYTES: usize = 4_096;
+const NAME_BYTES: usize = 256;
+const URI_BYTES: usize = 4_096;
+/// The lowest role that may send private messages.
+const PRIVATE_MESSAGES: [(&str, Option<Role>); 4] = [
+    ("anyone", Some(Role::Visitor)),
+    ("participants", Some(Role::Participant)),
+    ("moderators", Some(Role::Moderator)),
+    ("none", None),
+];
+
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+pub struct RoomConfig {
+    pub name: String,
+    pub description: String,
+    pub language: String,
+    /// The `xmpp:` URI of an associated PubSub node, such as a Movim community. Empty: none.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub pubsub: String,
+    pub persistent: bool,
+    pub public: bool,
+    pub members_only: bool,
+    pub moderated: bool,
+    pub non_anonymous: bool,
+    pub archived: bool,
+    /// `enablelogging`, which only decides about status 170 and 171. `None`: it follows `archived`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub logged: Option<bool>,
+    /// Empty: none. Invitations and the owner's form have it as it is.
+    pub password: String,
+    pub participants_change_subject: bool,
+    pub members_invite: bool,
+    pub forwards_mentions: bool,
+    pub private_messages: Option<Role>,
+    pub max_occupants: Option<u32>,
+    pub history: u32,
+    /// The roles whose presence others get.
+    pub broadcast: Vec<Role>,
+    /// The roles that may read the list of members, whatever their affiliation.
+    pub member_list_readers: Vec<Role>,
+}
+
+/// The name of a field behind `muc#roomconfig_`, its label, and its place.
+type Field<T> = (&'static str, &'static str, fn(&mut RoomConfig) -> &mut T);
+
+const TEXTS: [(Field<String>, usize); 4] = [
+    (("roomname", "Name", |config| &mut config.name), NAME_BYTES),
+    (("roomdesc", "Description", |config| &mut config.description), TEXT_BYTES),
+    (("lang", "Language", |config| &mut config.language), NAME_BYTES),
+    (("pubsub", "XMPP URI of an associated PubSub node", |config| &mut config.pubsub), URI_BYTES),
+];
+
+const SWITCHES: [Field<bool>; 8] = [
+    ("persistentroom", "Keep the room when it is empty", |config| &mut config.persistent),
+    ("publicroom", "List the room", |config| &mut config.public),
+    ("membersonly", "Admit members only", |config| &mut config.members_only),
+    ("allowinvites", "Members may invite to a members-only room", |config| &mut config.members_invite),
+    ("moderatedroom", "Newcomers need to be given voice", |config| &mut config.moderated),
+    ("changesubject", "Participants may change the subject", |config| {
+        &mut config.participants_change_subject
+    }),
+    ("enablearchiving", "Archive messages", |config| &mut config.archived),
+    ("forwardmentions", "Tell absent members when they are mentioned", |config| {
+        &mut config.forwards_mentions
+    }),
+];
+
+const ROLES: [Field<Vec<Role>>; 2] = [
+    ("presencebroadcast", "Roles whose presence is shown", |config| &mut config.broadcast),
+    ("getmemberlist", "Roles that may read the list of members, with their addresses", |config| {
+        &mut config.member_list_readers
+    }),
+];
+
+impl RoomConfig {
+    pub fn new(settings: &Muc) -> RoomConfig {
+        RoomConfig {
+            persistent: settings.persistent,
+            public: settings.public,
+            archived: settings.archive,
+            history: settings.history,
+            private_messages: Some(Role::Visitor),
+            broadcast: Role::PRESENT.into(),
+            ..RoomConfig::default()
+        }
+    }
+
+    fn is_logged(&self) -> bool {
+        self.logged.unwrap_or(self.archived)
+    }
+
+    pub fn form(mut self) -> Element {
+        let list = |name, label, chosen: &str, all: &[&str]| {
+            field("list-single", &var(name), label).child(value(chosen)).children(all.iter().map(option))
+        };
+        let private = PRIVATE_MESSAGES
+            .iter()
+            .find(|(_, role)| *role == self.private_messages)
+            .map_or("none", |found| found.0);
+        let most = self.max_occupants.map_or("none".to_owned(), |most| most.to_string());
+        let mut sizes = vec!["10", "20", "30", "50", "100", "500", "1000", "none"];
+        sizes.extend((!sizes.contains(&&*most)).then_some(&*most));
+        let roles = ROLES.map(|(name, label, place)| {
+            field("list-multi", &var(name), label)
+                .children(place(&mut self).iter().map(|role| value(role.as_str())))
+                .children(Role::PRESENT.map(|role| option(role.as_str())))
+        });
+        let mut switches =
+            SWITCHES.map(|(name, label, place)| boolean_field(&var(name), label, *place(&mut self))).to_vec();
+        // Directly after `enablearchiving`: scripts compare the output of `getRoomConfig`, which has this order.
+        let logging =
+            boolean_field(&var("enablelogging"), "Warn occupants that the room is logged", self.is_logged());
+        switches.insert(SWITCHES.len() - 1, logging);
+        let whois = if self.non_anonymous { "anyone" } else { "moderators" };
+        forms::form("form", FORM_TYPE)
+            .children(TEXTS.map(|((name, label, place), _)| text_field(&var(name), label, place(&mut self))))
+            .children(switches)
+            .child(boolean_field(
+                &var("passwordprotectedroom"),
+                "Ask for a password",
+                !self.password.is_empty(),
+            ))
+            .child(field("text-private", &var("roomsecret"), "Password").child(value(&self.password)))
+            .child(list("whois", "Real addresses are shown to", whois, &["moderators", "anyone"]))
+            .child(list(
+                "allowpm",
+                "Private messages may be sent by",
+                private,
+                &PRIVATE_MESSAGES.map(|(word, _)| word),
+            ))
+            .child(list("maxusers", "Occupants at most", &most, &sizes))
+            .children(roles)
+            .child(text_field(HISTORY, "Messages shown to whoever joins", self.history))
+    }
+
+    /// Fields that are absent stay as they are, and unknown ones are ignored (XEP-0004 sections 3.2 and 3.5).
+    pub fn changed_by(self, form: Submitted) -> Result<RoomConfig, StanzaError> {
+        form.normalized()?;
+        if form.text("FORM_TYPE").is_some_and(|form_type| form_type != FORM_TYPE) {
+            return Err(StanzaError::bad_request().with_text(format!("the form's FORM_TYPE is {FORM_TYPE}")));
+        }
+        let mut new = self.clone();
+        for ((name, _, place), most) in TEXTS {
+            if let Some(text) = form.text(&var(name)) {
+                *place(&mut new) = within(&var(name), text, most)?;
+            }
+        }
+        new.pubsub = new.pubsub.trim().to_owned();
+        if !new.pubsub.is_empty() && !new.pubsub.to_ascii_lowercase().starts_with("xmpp:") {
+            let text =
+                format!("{} must be an XMPP URI, such as xmpp:pubsub.example.com?;node=news", var("pubsub"));
+            return Err(StanzaError::not_acceptable().with_text(text));
+        }
+        for (name, _, place) in SWITCHES {
+            if let Some(is_set) = form.boolean(&var(name))? {
+                *place(&mut new) = is_set;
+            }
+        }
+        // Apps mean a public log on the web, and turn it off for every private group while they rely on the archive.
+        if let Some(is_set) =
+            form.boolean(&var("enablelogging"))?.filter(|is_set| *is_set != self.is_logged())
+        {
+            new.logged = (is_set != new.archived).then_some(is_set);
+        }
+        // Siskin never submits `persistentroom`, and a temporary private group would lose its members and its archive as
+        // soon as all phones are offline.
+        if new.members_only && !self.members_only && form.values(&var("persistentroom")).is_none() {
+            new.persistent = true;
+        }
+        if let Some(password) = form.text(&var("roomsecret")) {
+            new.password = within("a password", password, NAME_BYTES)?;
+        }
+        match form.boolean(&var("passwordprotectedroom"))? {
+            Some(true) if new.password.is_empty() => {
+                return Err(StanzaError::not_acceptable().with_text("the password is empty"));
+            }
+            // A client that only fills in the password leaves the switch as it was.
+            Some(false) if !self.password.is_empty() => new.password.clear(),
+            _ => {}
+        }
+        let whois = |word: &str| ["moderators", "anyone"].contains(&word).then_some(word == "anyone");
+        new.non_anonymous = form.read(&var("whois"), whois)?.unwrap_or(self.non_anonymous);
+        let private = |word: &str| PRIVATE_MESSAGES.iter().find(|known| known.0 == word).map(|known| known.1);
+        new.private_messages = form.read(&var("allowpm"), private)?.unwrap_or(self.private_messages);
+        let most =
+            |text: &str| if matches!(text, "none" | "0") { Some(None) } else { text.parse().ok().map(Some) };
+        new.max_occupants = form.read(&var("maxusers"), most)?.unwrap_or(self.max_occupants);
+        new.history = form.parse(HISTORY)?.unwrap_or(self.history).min(MAX_HISTORY);
+        for (name, _, place) in ROLES {
+            let Some(words) = form.values(&var(name)) else { continue };
+            // Some clients submit an empty list as one empty value.
+            let words = words.iter().filter(|word| !word.is_empty());
+            let roles: Option<Vec<_>> = words.map(|word| Role::parse(word)).collect();
+            let roles = roles.ok_or_else(|| forms::unreadable(&var(name)))?;
+            *place(&mut new) = Role::PRESENT.into_iter().filter(|role| roles.contains(role)).collect();
+        }
+        Ok(new)
+    }
+}
+
+pub fn var(name: &str) -> String {
+    format!("muc#roomconfig_{name}")
+}
+
+pub fn within(what: &str, text: String, most: usize) -> Result<String, StanzaError> {
+    match text.len() <= most {
+        true => Ok(text),
+        false => Err(StanzaError::not_acceptable().with_text(format!("{what} has at most {most} bytes"))),
+    }
+}

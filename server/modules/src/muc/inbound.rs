@@ -1,0 +1,262 @@
+//! A stanza for a room, on the node where it came in: it becomes a request, and the outcome its answer.
+
+use std::sync::Arc;
+
+use cluster::NodeId;
+use meerkat_base::future::Fut;
+use meerkat_router::hooks::{
+    Answer, IqResult, OnAccountRemoval, OnRooms, OnSent, RoutedStanza, Sender, Verdict,
+};
+use meerkat_router::session::Delivery;
+use meerkat_router::{Handled, Router, Undecided};
+use meerkat_services::archive::{self, RoomView, Source};
+use meerkat_storage::StoreFut;
+use meerkat_telemetry::limit::Bound;
+use xmpp_core::{BareJid, Element, Jid, Kind, Stanza, StanzaError, Type, ns};
+
+use super::light_service::join_refusal;
+use super::link::Weighed;
+use super::occupant::{Seat, absence, delivery};
+use super::replica::Waiter;
+use super::wire::{Action, Outcome, Reply, Request};
+use super::{Rooms, busy, discovery, is_light, log};
+
+/// Each replica keeps an occupant's presence.
+pub(super) const PRESENCE_BYTES: usize = 8 << 10;
+
+impl OnRooms for Rooms {
+    fn on_stanza<'a>(&'a self, routed: RoutedStanza, router: &'a Arc<Router>) -> Fut<'a, Handled> {
+        Box::pin(self.enter(routed, router))
+    }
+
+    fn on_peer_message(&self, from: NodeId, message: &[u8], router: &Arc<Router>) {
+        match postcard::from_bytes::<(BareJid, _)>(message) {
+            Ok((room, message)) => self.receive(from, &room, message, router),
+            Err(error) => tracing::error!(node = from.0, %error, "a message about a room cannot be read"),
+        }
+    }
+}
+
+/// A direct invitation (XEP-0249) does not pass through its room, which may still be locked.
+impl OnSent for Rooms {
+    fn on_sent<'a>(&'a self, routed: &'a mut RoutedStanza, router: &'a Arc<Router>) -> Answer<'a, Verdict> {
+        let invitation = routed.stanza.payload.get("x", ns::CONFERENCE);
+        let room = invitation.and_then(|x| BareJid::parse(x.attribute("jid")?.trim()).ok());
+        let room = room.filter(|room| !is_light(room) && self.replicas.lock().contains_key(room));
+        let (Some(room), Some(inviter)) = (room, routed.stanza.from.clone()) else {
+            return Answer::Now(Verdict::Pass);
+        };
+        let notice = Stanza::message(Type::None).with_child(&Element::new("x", ns::CONFERENCE));
+        Answer::later(async move {
+            // The invitation is delivered even if the room is unavailable.
+            let _ = self.command(&room, inviter, notice, router).await;
+            Verdict::Pass
+        })
+    }
+}
+
+impl OnAccountRemoval for Rooms {
+    fn on_account_removal<'a>(&'a self, account: &'a BareJid, router: &'a Arc<Router>) -> StoreFut<'a, ()> {
+        Box::pin(self.forget(account, router))
+    }
+}
+
+impl Rooms {
+    async fn enter(&self, routed: RoutedStanza, router: &Arc<Router>) -> Handled {
+        let stanza = &routed.stanza;
+        let (Some(from), Some(to)) = (&stanza.from, &stanza.to) else { return Handled::Now };
+        let (room, is_for_service) = (to.bare(), to.local().is_none());
+        let seat = routed.session().map_or_else(|| seat_at(from, router), |session| Seat::of(session));
+        match (stanza.kind, stanza.type_) {
+            (Kind::Iq, Type::Get | Type::Set) => Box::pin(self.iq(routed, room, seat, router)).await,
+            (Kind::Message, _) if is_for_service => {
+                let text = format!("the room's name is missing: send messages to NAME@{room}");
+                return router.finish(routed, Some(StanzaError::service_unavailable().with_text(text))).await;
+            }
+            (Kind::Message, _) => return self.message(routed, room, seat, router).await,
+            (Kind::Presence, Type::None | Type::Unavailable | Type::Error)
+                if (!is_for_service && !is_light(&room)) || is_join(stanza) =>
+            {
+                Box::pin(self.presence(routed, room, seat, router)).await
+            }
+            _ => {}
+        }
+        Handled::Now
+    }
+
+    async fn message(
+        &self,
+        routed: RoutedStanza,
+        room: BareJid,
+        seat: Seat,
+        router: &Arc<Router>,
+    ) -> Handled {
+        let (most, rate) = {
+            let settings = &self.config.load().modules.muc;
+            (settings.message_bytes, settings.messages_per_second.at_most())
+        };
+        if routed.stanza.bytes() > most as usize {
+            router.metrics.refused(Bound::MessageBytes);
+            let error = StanzaError::policy_violation()
+                .with_text(format!("a message to a room has at most {most} bytes"));
+            return router.finish(routed, Some(error)).await;
+        }
+        while let Some(rate) = rate
+            && !self.messages.lock().take((&room, &seat.jid), rate as u32)
+        {
+            router.metrics.refused(Bound::MessagesPerSecond);
+            let next = self.messages.lock().ends;
+            tokio::time::sleep_until(next).await;
+        }
+        // Many of these may be under way, and share a commit. The server's own stanzas come from tasks that must not wait.
+        if routed.stanza.type_ == Type::Groupchat || matches!(routed.sender, Sender::Server) {
+            let request = Request::new(seat, Action::Stanza(routed.stanza.clone()), router);
+            let request = Request { is_repeated: routed.may_be_retry(), ..request };
+            let lane = cluster::rendezvous(room.as_str(), 0) as u32 | 1;
+            if let Some(undecided) = Undecided::begin(routed, lane).await {
+                self.submit(&room, request, Waiter::Stanza(undecided), router);
+            }
+            return Handled::AfterCommit;
+        }
+        let outcome = self.ask(&room, seat, Action::Stanza(routed.stanza.clone()), router).await;
+        router.finish(routed, outcome.err()).await
+    }
+
+    async fn presence(&self, routed: RoutedStanza, room: BareJid, seat: Seat, router: &Arc<Router>) {
+        let stanza = &routed.stanza;
+        let most = self.config.load().modules.muc.rooms_per_session;
+        let action = Action::Stanza(stanza.clone());
+        let outcome = if is_light(&room) {
+            Err(join_refusal(&room, router))
+        } else if room.is_domain() {
+            Err(StanzaError::jid_malformed()
+                .with_text(format!("the room's name is missing: join NAME@{room}/NICK")))
+        } else if stanza.type_ == Type::None && stanza.bytes() > PRESENCE_BYTES {
+            Err(StanzaError::policy_violation()
+                .with_text(format!("presence in a room has at most {PRESENCE_BYTES} bytes")))
+        } else if is_join(stanza) && self.other_rooms_of(&seat, &room) >= most as usize {
+            router.metrics.refused(Bound::RoomsPerSession);
+            Err(busy(&format!("a session is in at most {most} rooms")))
+        } else if matches!(routed.sender, Sender::Server) {
+            return self.submit(&room, Request::new(seat, action, router), Waiter::Nobody, router);
+        } else {
+            self.ask(&room, seat.clone(), action, router).await
+        };
+        let answer = match (outcome, &stanza.to) {
+            (Ok(Reply::NotIn), Some(to)) => {
+                Some(Stanza { id: stanza.id.clone(), ..absence(to.clone(), &[110, 307, 333]) })
+            }
+            (Err(error), _) if matches!(routed.sender, Sender::Operator(_)) => {
+                router.finish(routed, Some(error)).await;
+                return;
+            }
+            // Clients know the answer to a join by its `<x/>` (XEP-0045 section 7.2.5).
+            (Err(error), _) if stanza.type_ == Type::None => {
+                router.metrics.stanza_error(error.condition);
+                stanza
+                    .error_reply(&error.with_by(room.jid()))
+                    .map(|reply| reply.with_child(&Element::new("x", ns::MUC)))
+            }
+            _ => None,
+        };
+        match (answer, routed.session()) {
+            (Some(answer), Some(session)) => _ = session.put(delivery(answer)),
+            (Some(answer), None) => router.answer_remote(routed.instance(), answer.with_to(seat.jid)),
+            (None, _) => {}
+        }
+    }
+
+    async fn iq(&self, routed: RoutedStanza, room: BareJid, seat: Seat, router: &Arc<Router>) {
+        let stanza = &routed.stanza;
+        let Some(query) = stanza.payload.first().map(|child| child.element()) else {
+            return router.reply(&routed, Err(StanzaError::bad_request())).await;
+        };
+        let (asker, is_set) = (seat.jid.clone(), stanza.type_ == Type::Set);
+        let outcome = match room.local() {
+            None if query.ns() == ns::PING => Ok(Reply::Done),
+            None if is_light(&room) => self.answer_light(&routed, &room, &query, seat, router).await,
+            None if is_set => Err(StanzaError::service_unavailable()),
+            None => discovery::answer(room.domain(), &query, router).await.map(Reply::Element),
+            Some(_) if query.ns() == ns::PING => self.ping(stanza, &room, seat, router).await,
+            Some(_) => self.ask(&room, seat, Action::Stanza(stanza.clone()), router).await,
+        };
+        match outcome {
+            Ok(Reply::Relay { from, to }) => self.relay(routed, from, to, router).await,
+            Ok(Reply::Archive { room: number, sees_real_jids }) => {
+                let view = RoomView { reader: asker.bare(), sees_real_jids, strip: log::strip };
+                let source = Source { number, jid: room, room: Some(view) };
+                let config = self.config.load_full();
+                match archive::answer(&source, &query, is_set, &asker, &config.modules.mam, router).await {
+                    Ok((results, fin)) => send_page(routed, results, fin, router).await,
+                    Err(error) => router.reply(&routed, Err(error)).await,
+                }
+            }
+            outcome => {
+                router.reply(&routed, result(outcome).map_err(|error| error.with_by(room.jid()))).await
+            }
+        }
+    }
+
+    /// XEP-0410: a client joins anew upon any error but those that say "unknown".
+    async fn ping(&self, stanza: &Stanza, room: &BareJid, seat: Seat, router: &Arc<Router>) -> Outcome {
+        let replica = self.replicas.lock().get(room).cloned();
+        let is_own =
+            replica.is_some_and(|replica| replica.state.lock().address_of(&seat) == stanza.to.as_ref());
+        let outcome = match (is_own, self.is_cut_off()) {
+            (true, false) => Ok(Reply::Done),
+            (true, true) => Err(busy("this node is cut off from the others")),
+            (false, _) => self.ask(room, seat, Action::Stanza(stanza.clone()), router).await,
+        };
+        outcome.map_err(|error| match error.type_ {
+            xmpp_core::ErrorType::Wait => {
+                StanzaError { text: error.text, ..StanzaError::remote_server_timeout() }
+            }
+            _ => error,
+        })
+    }
+
+    /// A stanza of the operator's, with the rights of an owner. `from` is shown where a sender is.
+    pub async fn command(&self, room: &BareJid, from: Jid, stanza: Stanza, router: &Arc<Router>) -> IqResult {
+        result(
+            self.ask(room, seat_at(&from, router), Action::Command(stanza.with_to(room.jid())), router).await,
+        )
+    }
+
+    /// Makes a persistent room.
+    pub async fn create(&self, room: &BareJid, owner: &BareJid, router: &Arc<Router>) -> IqResult {
+        result(self.ask(room, Seat::new(owner.jid(), None), Action::Create, router).await)
+    }
+}
+
+fn is_join(presence: &Stanza) -> bool {
+    presence.type_ == Type::None && presence.payload.has("x", ns::MUC)
+}
+
+/// A stanza in the name of a session counts as the session's.
+fn seat_at(jid: &Jid, router: &Router) -> Seat {
+    Seat::new(
+        jid.clone(),
+        router.cluster.find(&jid.bare()).iter().find(|entry| entry.jid == *jid).map(|entry| entry.session),
+    )
+}
+
+fn result(outcome: Outcome) -> IqResult {
+    outcome.map(|reply| if let Reply::Element(element) = reply { Some(element) } else { None })
+}
+
+async fn send_page(routed: RoutedStanza, results: Vec<Arc<Delivery>>, fin: Element, router: &Arc<Router>) {
+    let Some(session) = routed.session() else {
+        results.iter().for_each(|result| router.answer_remote(routed.instance(), result.stanza.clone()));
+        return router.reply(&routed, Ok(Some(fin))).await;
+    };
+    match archive::put_results(session, results) {
+        Ok(Some(rest)) => {
+            let router = router.clone();
+            tokio::spawn(async move {
+                rest.await;
+                router.reply(&routed, Ok(Some(fin))).await;
+            });
+        }
+        put => router.reply(&routed, put.map(|_| Some(fin))).await,
+    }
+}

@@ -1,0 +1,148 @@
+//! The attachment of a replica to its room: numbered slices in both directions. Whatever goes wrong with one has the same
+//! cure: the replica attaches anew, reports, and is sent a snapshot.
+
+use std::collections::VecDeque;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+
+use cluster::{Boot, NodeId};
+use meerkat_router::Router;
+use parking_lot::Mutex;
+use serde::{Deserialize, Serialize};
+use tokio::sync::Notify;
+
+const SLICE_BYTES: usize = 256 << 10;
+/// Messages that wait for a task. One more is dropped, which the next one's number shows.
+const INBOX: usize = 8_192;
+/// The pause before a link that took nothing is tried again.
+pub const RETRY: Duration = Duration::from_millis(50);
+
+/// Names one attachment of a node's replica.
+pub type Token = u64;
+
+#[derive(Serialize, Deserialize)]
+pub struct Slice<T> {
+    pub token: Token,
+    pub number: u64,
+    pub content: Vec<T>,
+}
+
+pub trait Weighed {
+    fn bytes(&self) -> usize;
+}
+
+/// One end of an attachment.
+pub struct Link<T> {
+    pub node: NodeId,
+    pub token: Token,
+    /// Of this node and the other. Peer messages are lost only when one of them changes.
+    boots: [Option<Boot>; 2],
+    sent: u64,
+    received: u64,
+    unsent: VecDeque<T>,
+    pub unsent_bytes: usize,
+}
+
+impl<T: Weighed> Link<T> {
+    pub fn new(node: NodeId, token: Token, router: &Router) -> Link<T> {
+        Link {
+            node,
+            token,
+            boots: boots(node, router),
+            sent: 0,
+            received: 0,
+            unsent: VecDeque::new(),
+            unsent_bytes: 0,
+        }
+    }
+
+    /// Have both nodes been up since it began?
+    pub fn is_unbroken(&self, router: &Router) -> bool {
+        self.boots == boots(self.node, router)
+    }
+
+    /// False: a slice before this one is missing.
+    pub fn accept(&mut self, number: u64) -> bool {
+        let is_next = self.received == number;
+        self.received += u64::from(is_next);
+        is_next
+    }
+
+    pub fn push(&mut self, item: T) {
+        self.unsent_bytes += item.bytes();
+        self.unsent.push_back(item);
+    }
+
+    pub fn clear(&mut self) {
+        (self.unsent, self.unsent_bytes) = (VecDeque::new(), 0);
+    }
+
+    /// `send` gives back a slice that it cannot send now.
+    pub fn flush(&mut self, mut send: impl FnMut(NodeId, Slice<T>) -> Option<Slice<T>>) {
+        while !self.unsent.is_empty() {
+            let (mut content, mut bytes) = (Vec::new(), 0);
+            while bytes < SLICE_BYTES
+                && let Some(item) = self.unsent.pop_front()
+            {
+                bytes += item.bytes();
+                content.push(item);
+            }
+            if let Some(refused) = send(self.node, Slice { token: self.token, number: self.sent, content }) {
+                return refused.content.into_iter().rev().for_each(|item| self.unsent.push_front(item));
+            }
+            self.sent += 1;
+            self.unsent_bytes -= bytes;
+        }
+        self.clear();
+    }
+}
+
+pub fn boot_of(node: NodeId, router: &Router) -> Option<Boot> {
+    router.cluster.node(node).filter(|record| record.is_up).map(|record| record.boot)
+}
+
+fn boots(other: NodeId, router: &Router) -> [Option<Boot>; 2] {
+    [router.node(), other].map(|node| boot_of(node, router))
+}
+
+/// The mail of a task. Unlike a channel it has no memory while it is empty.
+pub struct Inbox<T> {
+    waiting: Mutex<Vec<T>>,
+    has_cluster_changed: AtomicBool,
+    pub wake: Notify,
+}
+
+impl<T> Inbox<T> {
+    pub fn new() -> Inbox<T> {
+        Inbox { waiting: Mutex::default(), has_cluster_changed: AtomicBool::new(false), wake: Notify::new() }
+    }
+
+    /// For senders that have a bound of their own.
+    pub fn push(&self, mail: T) {
+        self.waiting.lock().push(mail);
+        self.wake.notify_one();
+    }
+
+    pub fn push_if_room(&self, mail: T) {
+        if self.waiting.lock().len() < INBOX {
+            self.push(mail);
+        }
+    }
+
+    pub fn take(&self) -> Vec<T> {
+        std::mem::take(&mut self.waiting.lock())
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.waiting.lock().is_empty()
+    }
+
+    pub fn signal_cluster_change(&self) {
+        self.has_cluster_changed.store(true, Ordering::SeqCst);
+        self.wake.notify_one();
+    }
+
+    pub fn take_cluster_change(&self) -> bool {
+        self.has_cluster_changed.swap(false, Ordering::SeqCst)
+    }
+}

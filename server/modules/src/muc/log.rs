@@ -1,0 +1,158 @@
+//! A room's messages: their order, the recent ones in memory, and their form in the archive.
+//!
+//! A stored message is addressed to the room, and ends with its sender as XEP-0313 section 5.1.2 shows it and the request
+//! that it came of: `<x xmlns='…muc#user'><item affiliation='…' role='…' jid='JID'/></x>` and
+//! `<request xmlns='urn:meerkat:room' id='NODE-NUMBER'/>`.
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use meerkat_base::time::Millis;
+use meerkat_router::Router;
+use meerkat_storage::{AccountNumber, Draft, MessageId, Owner, RemoteJidHash, Role, Saved};
+use serde::{Deserialize, Serialize};
+use xmpp_core::{BareJid, Element, Jid, Stanza, date, ns};
+
+use super::affiliation::{self, Affiliation};
+use super::link::Weighed;
+use super::occupant;
+
+pub(super) const STORED: &str = "urn:meerkat:room";
+const LOG_MESSAGES: usize = 1_000;
+const LOG_BYTES: usize = 1 << 20;
+/// Longer than a request may be repeated.
+const RECENT: Millis = 30_000;
+
+/// A node's id, and a number that it gives once.
+pub type RequestId = (u32, u64);
+
+/// The place of a message in its room's order. Ids cannot fork, whichever node owned the room (delivery: room-order).
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Mark {
+    /// The newest saved message up to here.
+    pub saved: MessageId,
+    /// 0 for that one. For those behind it that were not saved, a time in microseconds that always rises.
+    pub unsaved: u64,
+}
+
+#[derive(Clone, Serialize, Deserialize)]
+pub struct Message {
+    pub mark: Mark,
+    pub request: RequestId,
+    /// The real address.
+    pub sender: Jid,
+    pub time: Millis,
+    /// As occupants get it, without `to`.
+    pub stanza: Stanza,
+}
+
+/// All messages behind `floor`.
+#[derive(Default)]
+pub(super) struct Log {
+    pub floor: Mark,
+    pub messages: VecDeque<Arc<Message>>,
+    bytes: usize,
+}
+
+impl Mark {
+    pub fn of(saved: MessageId) -> Mark {
+        Mark { saved, unsaved: 0 }
+    }
+
+    /// The number of which the message's stanza id is made. No store gives one with the highest bit.
+    pub fn id(self) -> MessageId {
+        if self.unsaved == 0 { self.saved } else { MessageId(1 << 63 | self.unsaved) }
+    }
+}
+
+impl Message {
+    pub(super) fn draft(
+        &self,
+        room: AccountNumber,
+        affiliation: Affiliation,
+        role: affiliation::Role,
+    ) -> Draft {
+        let mut stanza = Stanza { to: self.stanza.from.as_ref().map(Jid::to_bare), ..self.stanza.clone() };
+        let item = occupant::item(affiliation, role).attr("jid", self.sender.as_str());
+        stanza.payload.push(&Element::new("x", ns::MUC_USER).child(item));
+        stanza.payload.push(
+            &Element::new("request", STORED).attr("id", format!("{}-{}", self.request.0, self.request.1)),
+        );
+        let mut bytes = Vec::new();
+        stanza.write(&mut bytes);
+        let role = Role { archived: true, ..Role::default() };
+        let owner = Owner { account: room, role, peer: RemoteJidHash::of(&self.sender.bare()) };
+        Draft { time: self.time, owners: [owner].into_iter().collect(), stanza: bytes.into() }
+    }
+
+    /// A message of the archive, as it was sent.
+    pub fn read(saved: &Saved, room: AccountNumber, router: &Router) -> Option<Message> {
+        let mut stanza = Stanza::read(&saved.stanza).ok()?;
+        let sender =
+            Jid::parse(stanza.payload.get("x", ns::MUC_USER)?.elements().next()?.attribute("jid")?).ok()?;
+        let request = stanza.payload.get("request", STORED)?;
+        let (node, number) = request.attribute("id")?.split_once('-')?;
+        strip(&mut stanza, false);
+        let stanza = router.with_stanza_id(&stanza, &stanza.from.as_ref()?.bare(), room, saved.id);
+        let request = (node.parse().ok()?, number.parse().ok()?);
+        Some(Message { mark: Mark::of(saved.id), request, sender, time: saved.time, stanza })
+    }
+
+    pub(super) fn delayed(&self, room: &BareJid) -> Stanza {
+        self.stanza.clone().with_child(&delay(room, self.time))
+    }
+}
+
+pub(super) fn delay(room: &BareJid, time: Millis) -> Element {
+    Element::new("delay", ns::DELAY).attr("from", room.as_str()).attr("stamp", date::format_utc(time))
+}
+
+/// Makes a stored message fit for a reader.
+pub(super) fn strip(stanza: &mut Stanza, sees_real_jids: bool) {
+    stanza.to = None;
+    stanza.payload.retain(|child| child.ns != STORED && (sees_real_jids || child.ns != ns::MUC_USER));
+}
+
+impl Log {
+    pub fn behind(floor: Mark) -> Log {
+        Log { floor, ..Log::default() }
+    }
+
+    pub fn newest(&self) -> Mark {
+        self.messages.back().map_or(self.floor, |message| message.mark)
+    }
+
+    pub fn after(&self, mark: Mark) -> impl Iterator<Item = &Arc<Message>> {
+        self.messages.range(self.messages.partition_point(|message| message.mark <= mark)..)
+    }
+
+    pub fn push(&mut self, message: Arc<Message>) {
+        self.bytes += message.stanza.bytes();
+        self.messages.push_back(message);
+        self.drop_while(|log, _| log.messages.len() > LOG_MESSAGES || log.bytes > LOG_BYTES);
+    }
+
+    pub fn replace(&mut self, tombstone: &Arc<Message>) {
+        if let Some(message) = self.messages.iter_mut().find(|message| message.mark == tombstone.mark) {
+            self.bytes = self.bytes - message.stanza.bytes() + tombstone.stanza.bytes();
+            *message = tombstone.clone();
+        }
+    }
+
+    pub fn keep_last(&mut self, count: u32) {
+        self.drop_while(|log, _| log.messages.len() > count as usize);
+    }
+
+    /// Keeps the recent messages, and at least so many.
+    pub fn trim(&mut self, count: u32, now: Millis) {
+        self.drop_while(|log, oldest| log.messages.len() > count as usize && oldest.time + RECENT < now);
+        self.messages.shrink_to_fit();
+    }
+
+    fn drop_while(&mut self, goes: impl Fn(&Log, &Message) -> bool) {
+        while let Some(oldest) = self.messages.front().filter(|oldest| goes(self, oldest)) {
+            (self.floor, self.bytes) = (oldest.mark, self.bytes - oldest.stanza.bytes());
+            self.messages.pop_front();
+        }
+    }
+}

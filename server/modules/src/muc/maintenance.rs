@@ -1,0 +1,167 @@
+//! What a node does for all its rooms: it watches the cluster, clears away, and stops.
+
+use std::sync::atomic::Ordering;
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
+use cluster::CANDIDATES;
+use futures_util::future::join_all;
+use meerkat_router::Router;
+use meerkat_storage::rooms::GUEST;
+use meerkat_storage::{AccountNumber, RoomWrite, StoreError, Write};
+use tokio::time::{Instant, timeout};
+use xmpp_core::BareJid;
+
+use super::link::boot_of;
+use super::occupant::Seat;
+use super::record::Records;
+use super::wire::Action;
+use super::{IDLE, Rooms, is_light};
+
+const WATCH_EVERY: Duration = Duration::from_millis(100);
+/// Rooms may take so long to tell their occupants that the server stops.
+const FAREWELL: Duration = Duration::from_secs(2);
+/// The limit of the search for rooms that have remote occupants and are not loaded.
+const WAKE_WITHIN: Duration = Duration::from_secs(5);
+
+/// Tells every room and replica when a node comes, goes or drains.
+pub async fn watch_cluster(rooms: Weak<Rooms>, router: Weak<Router>) {
+    let (mut known, mut leader_heard) = (None, Instant::now());
+    while let Some((rooms, router)) = rooms.upgrade().zip(router.upgrade()) {
+        let cluster = &router.cluster;
+        let boots: Vec<_> = cluster.nodes().iter().map(|node| (*node, boot_of(*node, &router))).collect();
+        let now = Some((boots, cluster.find(&CANDIDATES)));
+        if known != now {
+            known = now;
+            rooms.signal_cluster_change();
+        }
+        let has_rooms = !rooms.replicas.lock().is_empty() || !rooms.owned.lock().is_empty();
+        let pause = if has_rooms { WATCH_EVERY } else { IDLE };
+        if cluster.hears_leader() {
+            leader_heard = Instant::now() + pause;
+        }
+        let patience = Duration::from_millis(rooms.config.load().cluster.node_timeout_ms.into());
+        rooms.is_cut_off.store(leader_heard.elapsed() > patience, Ordering::Relaxed);
+        let changed = rooms.cluster_changed.clone();
+        drop((rooms, router));
+        let _ = timeout(pause, changed.notified()).await;
+        leader_heard = leader_heard.min(Instant::now());
+    }
+}
+
+impl Rooms {
+    fn signal_cluster_change(&self) {
+        self.owned.lock().values().for_each(|inbox| inbox.signal_cluster_change());
+        self.replicas.lock().values().for_each(|replica| replica.inbox.signal_cluster_change());
+    }
+
+    /// The last node stops: all occupants are told (XEP-0045 section 11.2).
+    pub async fn shut_down(&self, router: &Arc<Router>) {
+        self.shut_down_where(|_| true, router).await;
+    }
+
+    /// The domains are no longer served. Returns whether this node had a room to notify.
+    pub async fn close_hosts(&self, hosts: &[String], router: &Arc<Router>) -> bool {
+        let woken = timeout(WAKE_WITHIN, self.wake_rooms_with_guests(hosts, router)).await;
+        if let Err(error) = woken.unwrap_or_else(|_| Err(StoreError::Unavailable("timed out".to_owned()))) {
+            tracing::warn!(%error, "failed to load all rooms of a disabled domain; remote occupants may not be notified");
+        }
+        self.shut_down_where(|host| hosts.iter().any(|closing| closing == host), router).await
+    }
+
+    /// Remote occupants stay in a room through a crash, after which it is not loaded until its next use.
+    async fn wake_rooms_with_guests(&self, hosts: &[String], router: &Arc<Router>) -> Result<(), StoreError> {
+        let config = self.config.load_full();
+        let domains: Vec<String> = hosts.iter().flat_map(|host| config.room_domains(host)).collect();
+        for domain in domains {
+            let mut records = Records::of(&*router.store, &domain);
+            while let Some((number, room, _)) = records.next().await? {
+                let is_asleep_here = router.cluster.owner_node(&room) == router.node()
+                    && !self.owned.lock().contains_key(&room);
+                if is_asleep_here && !is_light(&room) && !router.store.items(number, GUEST).await?.is_empty()
+                {
+                    let _ = self.ask(&room, Seat::new(room.jid(), None), Action::Wake, router).await;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Removes all occupants, with status 332, from this node's rooms of the matching served domains. Returns whether
+    /// there was such a room.
+    async fn shut_down_where(&self, is_host: impl Fn(&str) -> bool, router: &Arc<Router>) -> bool {
+        let mut rooms: Vec<BareJid> = self.owned.lock().keys().cloned().collect();
+        rooms.retain(|room| room.domain().split_once('.').is_some_and(|(_, host)| is_host(host)));
+        let told =
+            rooms.iter().map(|room| self.ask(room, Seat::new(room.jid(), None), Action::Shutdown, router));
+        let _ = timeout(FAREWELL, join_all(told)).await;
+        !rooms.is_empty()
+    }
+
+    /// The database may have lost commits. Every room ends, and is claimed and read again when its replicas attach.
+    pub fn reload(&self) {
+        self.reloads.fetch_add(1, Ordering::Relaxed);
+        self.signal_cluster_change();
+    }
+
+    /// Ends all tasks.
+    pub fn stop(&self) {
+        self.is_stopped.store(true, Ordering::Relaxed);
+        self.signal_cluster_change();
+    }
+
+    /// Takes an account's affiliations, nicks and hats away. Its bans stay.
+    pub(super) async fn forget(&self, account: &BareJid, router: &Arc<Router>) -> Result<(), StoreError> {
+        let mut after = AccountNumber(0);
+        loop {
+            let rooms = router.store.affiliations_of(account, after, 64).await?;
+            let Some((last, ..)) = rooms.last() else { return Ok(()) };
+            after = *last;
+            let asked = rooms
+                .iter()
+                .map(|(_, room, _)| self.ask(room, Seat::new(account.jid(), None), Action::Forget, router));
+            if let Some(error) = join_all(asked).await.into_iter().find_map(Result::err) {
+                return Err(StoreError::Unavailable(format!(
+                    "{account} is still in a room: {}",
+                    error.text.unwrap_or_default()
+                )));
+            }
+        }
+    }
+
+    /// Wakes the temporary rooms that a stop or a crash has left, and destroyed ones whose time is over.
+    pub async fn sweep(&self, router: &Arc<Router>) -> Result<(), StoreError> {
+        let config = self.config.load_full();
+        let domains: Vec<String> =
+            config.general.hosts.iter().flat_map(|host| config.room_domains(host)).collect();
+        for domain in domains {
+            let mut records = Records::of(&*router.store, &domain);
+            while let Some((_, room, record)) = records.next().await? {
+                if record
+                    .destroyed
+                    .map_or(!record.config.persistent, |destroyed| destroyed.until < router.now())
+                {
+                    let _ = self.ask(&room, Seat::new(room.jid(), None), Action::Wake, router).await;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Removes the rooms of a domain that is no longer served.
+    pub async fn remove_all_of(&self, host: &str, router: &Router) -> Result<(), StoreError> {
+        let domains = self.config.load().room_domains(host);
+        for domain in domains {
+            let mut records = Records::of(&*router.store, &domain);
+            while let Some((_, room, _)) = records.next().await? {
+                for claimed in router.store.claim_rooms(&[room]).await? {
+                    router
+                        .store
+                        .write(Write::Room(RoomWrite::Remove { fence: claimed.fence, jid: claimed.jid }))
+                        .await?;
+                }
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,262 @@
+//! Rooms: XEP-0045 and MUC Light (docs/development/design/rooms.md).
+//!
+//! ```text
+//!  entrance.rs -> replica/ --- requests ---> room/ on the owner node: decides, saves
+//!  mailboxes <--- replica/ <--- entries ----'
+//! ```
+//!
+//! A room has one task on its owner node, and a replica on each node that has a use for it. This file finds those tasks.
+
+pub mod affiliation;
+mod config;
+mod discovery;
+mod inbound;
+mod light_service;
+mod link;
+pub(crate) mod log;
+mod maintenance;
+pub mod nick;
+mod occupant;
+pub mod record;
+mod relay;
+mod remote_rooms;
+mod replica;
+mod room;
+pub(crate) mod service;
+mod sessions;
+mod wire;
+
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
+use ahash::{HashMap, HashSet};
+use arc_swap::ArcSwap;
+use aws_lc_rs::hmac;
+use cluster::{NodeId, SessionId};
+use meerkat_base::rate_limit::window::RateLimit;
+use meerkat_config::{Config, MUC_LIGHT_LABEL};
+use meerkat_router::federation::WIRE_VERSION;
+use meerkat_router::{Router, wait};
+use parking_lot::Mutex;
+use tokio::sync::{Notify, Semaphore, oneshot};
+use xmpp_core::{BareJid, StanzaError, ns};
+
+use link::Inbox;
+use occupant::Seat;
+use remote_rooms::RemoteRooms;
+use replica::{Event, ReplicaHandle, Waiter};
+use room::Claims;
+use wire::{Action, Outcome, PeerMessage, Request, ToOwner, ToReplica};
+
+/// A room that nobody is in is kept in memory for so long after its last use.
+const IDLE: Duration = Duration::from_secs(60);
+/// Rooms of which one node has replicas.
+const REPLICAS: usize = 500_000;
+/// IQs that wait for the answers of occupants.
+const RELAYED_IQS: usize = 16_384;
+
+type RoomInbox = Inbox<(NodeId, ToOwner)>;
+
+/// The rooms of one node.
+pub struct Rooms {
+    this: Weak<Rooms>,
+    config: Arc<ArcSwap<Config>>,
+    /// Of occupant ids (XEP-0421); all nodes share it.
+    key: hmac::Key,
+    /// Mail is put under the lock of its map, so that none is left with a task that has ended.
+    owned: Mutex<HashMap<BareJid, Arc<RoomInbox>>>,
+    replicas: Mutex<HashMap<BareJid, Arc<ReplicaHandle>>>,
+    /// The rooms that each session follows.
+    followed: Mutex<HashMap<SessionId, HashSet<BareJid>>>,
+    remote: RemoteRooms,
+    claims: Claims,
+    creations: Mutex<RateLimit>,
+    messages: Mutex<RateLimit>,
+    relays: Arc<Semaphore>,
+    /// Has `upkeep.rs` look at the cluster now.
+    cluster_changed: Arc<Notify>,
+    /// The node has heard no leader for so long that others may have its rooms.
+    is_cut_off: AtomicBool,
+    is_stopped: AtomicBool,
+    /// Counts the times at which all rooms had to be read again.
+    reloads: AtomicU64,
+}
+
+impl Rooms {
+    pub fn start(router: &Arc<Router>, config: Arc<ArcSwap<Config>>, key: &[u8]) -> Arc<Rooms> {
+        let rooms = Arc::new_cyclic(|this| Rooms {
+            this: this.clone(),
+            config,
+            key: hmac::Key::new(hmac::HMAC_SHA256, key),
+            owned: Mutex::default(),
+            replicas: Mutex::default(),
+            followed: Mutex::default(),
+            remote: RemoteRooms::new(router),
+            claims: Claims::start(router.store.clone()),
+            creations: RateLimit::per(Duration::from_secs(86_400)).into(),
+            messages: RateLimit::per(Duration::from_secs(1)).into(),
+            relays: Arc::new(Semaphore::new(RELAYED_IQS)),
+            cluster_changed: Arc::default(),
+            is_cut_off: AtomicBool::new(false),
+            is_stopped: AtomicBool::new(false),
+            reloads: AtomicU64::new(0),
+        });
+        tokio::spawn(maintenance::watch_cluster(Arc::downgrade(&rooms), Arc::downgrade(router)));
+        rooms
+    }
+
+    fn shared(&self) -> Arc<Rooms> {
+        self.this.upgrade().expect("whoever calls has it")
+    }
+
+    fn is_cut_off(&self) -> bool {
+        self.is_cut_off.load(Ordering::Relaxed)
+    }
+
+    fn reloads(&self) -> u64 {
+        self.reloads.load(Ordering::Relaxed)
+    }
+
+    fn is_stopped(&self) -> bool {
+        self.is_stopped.load(Ordering::Relaxed)
+    }
+
+    /// Has the room decide. The waiter gets an outcome within twenty seconds.
+    fn submit(&self, room: &BareJid, request: Request, waiter: Waiter, router: &Arc<Router>) {
+        let mut replicas = self.replicas.lock();
+        let refusal = match () {
+            _ if self.is_stopped() => "the server stops",
+            _ if router.cluster.version() < WIRE_VERSION => {
+                "there are rooms once the server's upgrade is finished"
+            }
+            _ if replicas.len() >= REPLICAS && !replicas.contains_key(room) => "too many rooms are in use",
+            _ => {
+                return self.replica(&mut replicas, room, router).inbox.push(Event::Request(request, waiter));
+            }
+        };
+        drop(replicas);
+        waiter.finish(Err(busy(refusal)), router);
+    }
+
+    async fn ask(&self, room: &BareJid, from: Seat, action: Action, router: &Arc<Router>) -> Outcome {
+        let (waiter, outcome) = oneshot::channel();
+        self.submit(room, Request::new(from, action, router), Waiter::Task(waiter), router);
+        outcome.await.unwrap_or_else(|_| Err(busy("the server stops")))
+    }
+
+    /// It is begun if it is not there.
+    fn replica<'a>(
+        &self,
+        all: &'a mut HashMap<BareJid, Arc<ReplicaHandle>>,
+        room: &BareJid,
+        router: &Arc<Router>,
+    ) -> &'a Arc<ReplicaHandle> {
+        if all.is_empty() {
+            self.cluster_changed.notify_one();
+        }
+        all.entry(room.clone()).or_insert_with(|| replica::spawn(self.shared(), router.clone(), room.clone()))
+    }
+
+    /// Gives the message back if the node's link does not take it.
+    fn send(
+        &self,
+        node: NodeId,
+        room: &BareJid,
+        message: PeerMessage,
+        router: &Arc<Router>,
+    ) -> Option<PeerMessage> {
+        if node == router.node() {
+            self.receive(node, room, message, router);
+            return None;
+        }
+        let is_taken = postcard::to_allocvec(&(room, &message))
+            .is_ok_and(|bytes| router.send_to_rooms(node, bytes.into()));
+        (!is_taken).then_some(message)
+    }
+
+    fn receive(&self, from: NodeId, room: &BareJid, message: PeerMessage, router: &Arc<Router>) {
+        let answer = match message {
+            PeerMessage::ToOwner(message) => {
+                self.receive_as_owner(from, room, message, router).map(PeerMessage::ToReplica)
+            }
+            PeerMessage::ToReplica(message) => {
+                self.receive_as_replica(from, room, message, router).map(PeerMessage::ToOwner)
+            }
+        };
+        if let Some(answer) = answer {
+            self.send(from, room, answer, router);
+        }
+    }
+
+    fn receive_as_owner(
+        &self,
+        from: NodeId,
+        room: &BareJid,
+        message: ToOwner,
+        router: &Arc<Router>,
+    ) -> Option<ToReplica> {
+        let mut owned = self.owned.lock();
+        if let ToOwner::Slice(slice) = &message
+            && slice.number == 0
+            && !is_up(from, router)
+        {
+            return Some(ToReplica::Detached(slice.token));
+        }
+        if !owned.contains_key(room) {
+            let ToOwner::Slice(slice) = &message else { return None };
+            if slice.number > 0 || self.is_stopped() || router.cluster.owner_node(room) != router.node() {
+                return Some(ToReplica::Detached(slice.token));
+            }
+            if owned.is_empty() {
+                self.cluster_changed.notify_one();
+            }
+            owned.insert(room.clone(), room::spawn(self.shared(), router.clone(), room.clone()));
+        }
+        owned[room].push_if_room((from, message));
+        None
+    }
+
+    fn receive_as_replica(
+        &self,
+        from: NodeId,
+        room: &BareJid,
+        message: ToReplica,
+        router: &Arc<Router>,
+    ) -> Option<ToOwner> {
+        let mut replicas = self.replicas.lock();
+        match &message {
+            ToReplica::Call { .. } if !is_up(from, router) => return None,
+            _ if replicas.contains_key(room) => {}
+            ToReplica::Call { is_needed: true } if !self.is_stopped() => {}
+            ToReplica::Call { .. } => return Some(ToOwner::Absent(None)),
+            ToReplica::Slice(slice) => return Some(ToOwner::Absent(Some(slice.token))),
+            ToReplica::Detached(_) => return None,
+        }
+        self.replica(&mut replicas, room, router).inbox.push_if_room(Event::Owner(from, message));
+        None
+    }
+}
+
+/// Behind a cut a node speaks before it learns that it was declared down. It is heard once it is up again.
+fn is_up(node: NodeId, router: &Router) -> bool {
+    router.cluster.nodes().contains(&node)
+}
+
+fn is_light(room: &BareJid) -> bool {
+    room.domain().split('.').next() == Some(MUC_LIGHT_LABEL)
+}
+
+/// Clients look for these at the service as well as at each room, and ejabberd and MongooseIM list them there.
+fn archive_features(has_archive: bool) -> &'static [&'static str] {
+    if has_archive { &[ns::MAM, meerkat_services::archive::MAM_1, ns::MAM_EXTENDED] } else { &[] }
+}
+
+/// With a text, since a server's stream would stand still for a plain [`wait`].
+fn busy(why: &str) -> StanzaError {
+    wait().with_text(why)
+}
+
+fn store_away<E>(_: E) -> StanzaError {
+    busy("the server's database cannot be used now")
+}

@@ -1,0 +1,251 @@
+//! An occupant with its sessions, and the presence that shows it.
+
+use std::sync::{Arc, OnceLock};
+
+use cluster::{NodeId, SessionId};
+use meerkat_router::session::{Addressing, Delivery, Session};
+use parking_lot::Mutex;
+use serde::{Deserialize, Serialize};
+use smallvec::SmallVec;
+use xmpp_core::{BareJid, Element, Jid, Stanza, Type, ns};
+
+use super::affiliation::{Affiliation, Role};
+
+/// The status code for a nick that the room has changed. Only the occupant itself receives it.
+const NICK_CHANGED: u16 = 210;
+
+/// A real address, and the session that has it: the late end of an old session never removes its successor.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Seat {
+    pub jid: Jid,
+    /// Node and number. A guest from another server or a component has none.
+    session: Option<(u32, u64)>,
+}
+
+#[derive(Clone, Serialize, Deserialize)]
+pub struct Occupant {
+    /// `room@service/nick`.
+    pub address: Jid,
+    /// XEP-0421.
+    pub id: String,
+    pub affiliation: Affiliation,
+    pub role: Role,
+    /// Others are shown its presence.
+    pub is_visible: bool,
+    /// Never empty. Each with its presence; the last is the newest, and is shown.
+    pub sessions: SmallVec<[(Seat, Stanza); 1]>,
+    /// XEP-0317.
+    pub hats: Option<Box<Element>>,
+    #[serde(skip)]
+    pub cache: Cache,
+}
+
+/// Made of an occupant when first needed. A clone is for a change, and has none of it.
+#[derive(Default)]
+pub struct Cache {
+    /// With whether it has the real address.
+    shown: Mutex<Option<(bool, Arc<Delivery>)>>,
+    hash: OnceLock<u64>,
+}
+
+/// What one presence tells besides the occupant's state.
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub struct Note {
+    /// Of the stanza that the occupant sent, for its own sessions.
+    pub id: Option<String>,
+    pub codes: Vec<u16>,
+    pub actor: Option<String>,
+    pub reason: Option<String>,
+    pub new_nick: Option<String>,
+    /// Another child of `<x/>`.
+    pub more: Option<Element>,
+}
+
+/// The reader of a presence.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Reader {
+    Other { sees_real_jids: bool },
+    Own,
+}
+
+impl Seat {
+    pub fn new(jid: Jid, session: Option<SessionId>) -> Seat {
+        Seat { jid, session: session.map(|id| (id.node.0, id.number)) }
+    }
+
+    pub fn of(session: &Session) -> Seat {
+        Seat::new(session.jid.clone(), Some(session.id))
+    }
+
+    pub fn session(&self) -> Option<SessionId> {
+        self.session.map(|(node, number)| SessionId { node: NodeId(node), number })
+    }
+
+    pub fn node(&self) -> Option<NodeId> {
+        self.session().map(|id| id.node)
+    }
+}
+
+impl Clone for Cache {
+    fn clone(&self) -> Cache {
+        Cache::default()
+    }
+}
+
+impl Note {
+    pub fn with_code(code: u16) -> Note {
+        Note { codes: vec![code], ..Note::default() }
+    }
+
+    pub fn answering(stanza: &Stanza) -> Note {
+        Note { id: stanza.id.as_deref().map(str::to_owned), ..Note::default() }
+    }
+
+    /// Answers an available presence, with status 210 unless the occupant got exactly the nick that it requested (XEP-0045
+    /// sections 7.2.2 and 7.6).
+    pub fn confirming(presence: &Stanza, address: &Jid) -> Note {
+        // The client's reader marks a nick that was changed when its JID was parsed.
+        let is_changed = presence.to.as_ref().is_some_and(|requested| requested != address)
+            || has_status(presence, NICK_CHANGED);
+        Note { codes: is_changed.then_some(NICK_CHANGED).into_iter().collect(), ..Note::answering(presence) }
+    }
+}
+
+impl Occupant {
+    pub fn nick(&self) -> &str {
+        self.address.resource().unwrap_or_default()
+    }
+
+    pub fn newest(&self) -> &(Seat, Stanza) {
+        self.sessions.last().expect("an occupant has a session")
+    }
+
+    pub fn account(&self) -> BareJid {
+        self.newest().0.jid.bare()
+    }
+
+    pub fn seats(&self) -> impl Iterator<Item = &Seat> {
+        self.sessions.iter().map(|(seat, _)| seat)
+    }
+
+    pub fn id_element(&self) -> Element {
+        Element::new("occupant-id", ns::OCCUPANT_ID).attr("id", &self.id)
+    }
+
+    /// Its presence for others.
+    pub fn shown(&self, sees_real_jids: bool) -> Arc<Delivery> {
+        delivery(self.presence(Type::None, &Note::default(), Reader::Other { sees_real_jids }))
+    }
+
+    pub fn shown_cached(&self, sees_real_jids: bool) -> Arc<Delivery> {
+        let mut cached = self.cache.shown.lock();
+        cached.take_if(|(has_real_jid, _)| *has_real_jid != sees_real_jids);
+        cached.get_or_insert_with(|| (sees_real_jids, self.shown(sees_real_jids))).1.clone()
+    }
+
+    pub fn forget_shown(&self) {
+        self.cache.shown.lock().take();
+    }
+
+    /// The same on every node for the same presence.
+    pub fn presence_hash(&self) -> u64 {
+        *self.cache.hash.get_or_init(|| {
+            let (seat, presence) = self.newest();
+            let hats = self.hats.as_ref().map(|hats| hats.to_xml());
+            let payload = String::from_utf8_lossy(presence.payload.bytes());
+            let text = format!("{} {payload} {}", seat.jid, hats.unwrap_or_default());
+            cluster::rendezvous(&text, (self.affiliation as u64) << 8 | self.role as u64)
+        })
+    }
+
+    pub fn presence(&self, type_: Type, note: &Note, reader: Reader) -> Stanza {
+        let ((seat, presence), is_own) = (self.newest(), reader == Reader::Own);
+        let has_left = type_ == Type::Unavailable && note.new_nick.is_none();
+        let item = item(self.affiliation, if has_left { Role::None } else { self.role })
+            .attr_opt("jid", (reader != Reader::Other { sees_real_jids: false }).then_some(seat.jid.as_str()))
+            .attr_opt("nick", note.new_nick.as_ref())
+            .children(note.actor.iter().map(|nick| Element::new("actor", ns::MUC_USER).attr("nick", nick)))
+            .children(note.reason.iter().map(|reason| Element::new("reason", ns::MUC_USER).text(reason)));
+        let codes = note.codes.iter().copied().filter(|code| is_own || *code != NICK_CHANGED);
+        let codes = is_own.then_some(110).into_iter().chain(codes);
+        let x = Element::new("x", ns::MUC_USER)
+            .child(item)
+            .children(codes.map(status))
+            .children(note.more.clone());
+        // The status with which somebody came is not the one with which they are put out.
+        let mut stanza = if presence.type_ == type_ { presence.clone() } else { Stanza::presence(type_) };
+        stanza.id = note.id.as_deref().filter(|_| is_own).map(Into::into);
+        self.hats.iter().filter(|_| !has_left).for_each(|hats| stanza.payload.push(hats));
+        stanza.with_from(self.address.clone()).with_child(&x).with_child(&self.id_element())
+    }
+}
+
+/// A stanza of a room that says nothing of when it came.
+pub fn delivery(stanza: Stanza) -> Arc<Delivery> {
+    Arc::new(Delivery::shared(stanza, 0, Addressing::FullJid))
+}
+
+pub fn item(affiliation: Affiliation, role: Role) -> Element {
+    Element::new("item", ns::MUC_USER).attr("affiliation", affiliation.as_str()).attr("role", role.as_str())
+}
+
+pub fn status(code: u16) -> Element {
+    Element::new("status", ns::MUC_USER).attr("code", code.to_string())
+}
+
+pub fn has_status(presence: &Stanza, code: u16) -> bool {
+    let is_code = |child: &Element| {
+        child.name() == "status" && child.attribute("code").and_then(|code| code.parse().ok()) == Some(code)
+    };
+    presence.payload.get("x", ns::MUC_USER).is_some_and(|x| x.elements().any(is_code))
+}
+
+/// The end of an occupant of whom only the address is known.
+pub fn absence(address: Jid, codes: &[u16]) -> Stanza {
+    let x = Element::new("x", ns::MUC_USER).child(item(Affiliation::None, Role::None));
+    Stanza::presence(Type::Unavailable)
+        .with_from(address)
+        .with_child(&x.children(codes.iter().copied().map(status)))
+}
+
+/// XEP-0045 section 10.2.1.
+pub fn status_message(room: &BareJid, codes: Vec<u16>) -> Stanza {
+    let x = Element::new("x", ns::MUC_USER).children(codes.into_iter().map(status));
+    Stanza::message(Type::Groupchat).with_from(room.jid()).with_child(&x)
+}
+
+/// XEP-0153 section 3.1. An empty hash means that there is no avatar.
+pub fn avatar_update(hash: &str) -> Element {
+    Element::new("x", ns::VCARD_UPDATE).child(Element::new("photo", ns::VCARD_UPDATE).text(hash))
+}
+
+pub fn avatar_hash(presence: &Stanza) -> Option<String> {
+    Some(presence.payload.get("x", ns::VCARD_UPDATE)?.find("photo", ns::VCARD_UPDATE)?.content())
+}
+
+/// Puts a new hash into a presence, and returns whether that changed it. An empty `<photo/>` from the client is an opt-out
+/// and stays (XEP-0398 section 4). `was_cleared`: an empty one was set by the server.
+pub fn replace_avatar(presence: &mut Stanza, hash: &str, was_cleared: bool) -> bool {
+    let current = avatar_hash(presence);
+    let has_opted_out = current.as_deref() == Some("") && !was_cleared;
+    if has_opted_out || current.unwrap_or_default() == hash {
+        return false;
+    }
+    presence.payload.retain(|child| child.ns != ns::VCARD_UPDATE);
+    presence.payload.push(&avatar_update(hash));
+    true
+}
+
+/// Removes the elements that only a room may add to presence (XEP-0045 section 17.3).
+pub fn without_forged(presence: &Stanza) -> Stanza {
+    let type_ = if presence.type_ == Type::Unavailable { Type::Unavailable } else { Type::None };
+    let mut kept =
+        Stanza { lang: presence.lang.clone(), payload: presence.payload.clone(), ..Stanza::presence(type_) };
+    kept.payload.retain(|child| {
+        !matches!(
+            child.ns,
+            ns::MUC | ns::MUC_USER | ns::OCCUPANT_ID | ns::HATS | "xmpp:prosody.im/protocol/hats:1"
+        )
+    });
+    kept
+}

@@ -1,0 +1,227 @@
+//! A reader of a room: a session of this node, or a guest. Nobody waits for it (delivery: room-followers).
+//!
+//! ```text
+//!        it takes no more             the queue has grown by QUEUE_BYTES
+//! Live -------------------> a queue ------------------------------------> a queue, and a gap behind it
+//!      <-------------------         <------------------------------------
+//!        the queue is empty           the queue is empty: what it missed becomes its queue (catch_up.rs)
+//! ```
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use meerkat_router::Router;
+use meerkat_router::hooks::RoomReader;
+use meerkat_router::session::{Delivery, Session};
+use serde::{Deserialize, Serialize};
+use tokio::time::Instant;
+use xmpp_core::{Kind, Type};
+
+use super::view::View;
+use crate::muc::occupant::{Note, Occupant, Reader, Seat, delivery};
+use crate::muc::wire::{Position, shared};
+
+const QUEUE_BYTES: usize = 64 << 10;
+/// Stanzas for a follower alone cannot be caught up on. Beyond so many bytes of them it is put out.
+const DIRECT_BYTES: usize = 1 << 20;
+/// A route is given so many stanzas of one guest at a time.
+const GUEST_BURST: usize = 256;
+
+pub struct Follower {
+    pub seat: Seat,
+    /// `None` for a guest.
+    pub session: Option<Arc<Session>>,
+    pub own: Arc<Occupant>,
+    pub backlog: Option<Box<Backlog>>,
+}
+
+pub struct Backlog {
+    pub queue: VecDeque<Arc<Delivery>>,
+    /// The bytes that have come, less those that have left.
+    growth: usize,
+    pub gap: Option<Gap>,
+    /// Stanzas for it alone that came during the gap.
+    pub after_gap: Vec<Arc<Delivery>>,
+    pub standing: Standing,
+    /// When it took something last.
+    pub moved: Instant,
+}
+
+/// The beginning of what a follower has missed.
+#[derive(Clone, Serialize, Deserialize)]
+pub struct Gap {
+    pub position: Position,
+    #[serde(with = "shared")]
+    pub own: Arc<Occupant>,
+    /// It began with a break between the nodes: whoever is gone then did not choose to go.
+    pub is_of_break: bool,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Standing {
+    In,
+    /// It came from another node, whose replica may have been further than this one is.
+    Resuming,
+    /// Its session's next node has its backlog.
+    Carried,
+    /// Its queue ends with its last presence.
+    Out,
+}
+
+impl Follower {
+    pub fn backlog(&mut self) -> &mut Backlog {
+        let (queue, after_gap) = Default::default();
+        self.backlog.get_or_insert_with(|| {
+            Box::new(Backlog {
+                queue,
+                growth: 0,
+                gap: None,
+                after_gap,
+                standing: Standing::In,
+                moved: Instant::now(),
+            })
+        })
+    }
+
+    pub fn standing(&self) -> Standing {
+        self.backlog.as_ref().map_or(Standing::In, |backlog| backlog.standing)
+    }
+
+    pub fn gap(&self) -> Option<&Gap> {
+        self.backlog.as_ref()?.gap.as_ref()
+    }
+
+    pub fn is_out(&self) -> bool {
+        self.standing() == Standing::Out
+    }
+
+    pub fn has_ended(&self) -> bool {
+        self.session.as_ref().is_some_and(|session| session.ended().is_some())
+    }
+
+    /// The room has its guests from the store.
+    pub fn is_reported(&self) -> bool {
+        self.session.is_some() && !self.is_out() && !self.has_ended()
+    }
+
+    pub fn is_hibernating(&self) -> bool {
+        self.session.as_ref().is_some_and(|session| session.control.is_hibernating())
+    }
+
+    /// Gives it stanzas that it could catch up on. `view` is the room before them. True: it has a backlog.
+    pub fn give(&mut self, deliveries: &[Arc<Delivery>], view: &View, router: &Router) -> bool {
+        match &self.backlog {
+            Some(backlog) if backlog.gap.is_some() || backlog.standing == Standing::Out => {}
+            Some(backlog) if backlog.growth > QUEUE_BYTES => self.open_gap(view.position(), false),
+            _ => self.enqueue(deliveries, router),
+        }
+        self.backlog.is_some()
+    }
+
+    pub fn give_direct(&mut self, delivery: &Arc<Delivery>, router: &Arc<Router>) {
+        let is_private = delivery.stanza.kind == Kind::Message && delivery.stanza.type_ != Type::Groupchat;
+        let own = self.reader().filter(|_| is_private).and_then(|reader| {
+            let mut hooks = router.modules().delivered.iter();
+            hooks.find_map(|(_, hook)| hook.on_private_delivery(reader.session, delivery, router))
+        });
+        self.enqueue(std::slice::from_ref(own.as_ref().unwrap_or(delivery)), router);
+    }
+
+    /// The follower as the *delivered* hooks see it. The next node answers for a session that has moved there.
+    pub fn reader(&self) -> Option<RoomReader<'_>> {
+        let session = self.session.as_ref()?;
+        (!matches!(self.standing(), Standing::Out | Standing::Carried)).then(|| RoomReader {
+            session,
+            address: &self.own.address,
+            occupant_id: &self.own.id,
+        })
+    }
+
+    fn enqueue(&mut self, deliveries: &[Arc<Delivery>], router: &Router) {
+        let rest =
+            if self.backlog.is_none() { &deliveries[self.offer(deliveries, router)..] } else { deliveries };
+        if !rest.is_empty() {
+            let backlog = self.backlog();
+            backlog.growth += bytes(rest);
+            match backlog.gap {
+                Some(_) => backlog.after_gap.extend_from_slice(rest),
+                None => backlog.queue.extend(rest.iter().cloned()),
+            }
+        }
+    }
+
+    pub fn has_overflowed(&self) -> bool {
+        self.backlog.as_ref().is_some_and(|backlog| {
+            backlog.growth > 2 * DIRECT_BYTES || bytes(&backlog.after_gap) > DIRECT_BYTES
+        })
+    }
+
+    /// From here on it is given nothing that it can catch up on.
+    pub fn open_gap(&mut self, position: Option<Position>, is_of_break: bool) {
+        if self.gap().is_none() && !self.is_out() {
+            self.backlog().gap =
+                position.map(|position| Gap { position, own: self.own.clone(), is_of_break });
+        }
+    }
+
+    /// It gets what is queued for it, and then its end under the nick that it knows. MUC Light has no presence.
+    pub fn dismiss(&mut self, occupant: &Occupant, note: &Note, view: &View) {
+        let address = self.gap().map_or(&self.own.address, |gap| &gap.own.address).clone();
+        let farewell = occupant.presence(Type::Unavailable, note, Reader::Own).with_from(address);
+        let backlog = self.backlog();
+        backlog.close_gap();
+        backlog.queue.extend((!view.is_light).then(|| delivery(farewell)));
+        backlog.standing = Standing::Out;
+    }
+
+    /// Gives it as much of its queue as it takes. True: it took something.
+    pub fn drain(&mut self, router: &Router) -> bool {
+        let Some(mut backlog) = self.backlog.take() else { return false };
+        let taken = self.offer(backlog.queue.make_contiguous(), router);
+        if taken > 0 {
+            let left: usize = backlog.queue.drain(..taken).map(|delivery| delivery.bytes as usize).sum();
+            (backlog.growth, backlog.moved) = (backlog.growth.saturating_sub(left), Instant::now());
+        }
+        let is_live = backlog.queue.is_empty() && backlog.gap.is_none() && backlog.standing == Standing::In;
+        self.backlog = (!is_live).then_some(backlog);
+        taken > 0
+    }
+
+    /// How many of the first it has taken.
+    fn offer(&self, deliveries: &[Arc<Delivery>], router: &Router) -> usize {
+        let Some(session) = &self.session else { return self.offer_to_guest(deliveries, router) };
+        if session.control.is_hibernating() {
+            return 0;
+        }
+        if session.info.load().as_deref().is_none_or(|account| account.blocked.is_empty()) {
+            return session.offer(deliveries);
+        }
+        deliveries
+            .chunks(1)
+            .take_while(|one| session.denies(&one[0].stanza) || session.offer(one) == 1)
+            .count()
+    }
+
+    fn offer_to_guest(&self, deliveries: &[Arc<Delivery>], router: &Router) -> usize {
+        if router.is_route_stalled(self.own.address.domain(), self.seat.jid.domain()) {
+            return 0;
+        }
+        let is_taken = |shared: &&Arc<Delivery>| {
+            let mut own = Delivery::new(shared.stanza.clone().with_to(self.seat.jid.clone()), router.now());
+            own.addressing = shared.addressing;
+            router.send_remote(&Arc::new(own)).is_ok()
+        };
+        deliveries.iter().take(GUEST_BURST).take_while(is_taken).count()
+    }
+}
+
+impl Backlog {
+    pub fn close_gap(&mut self) {
+        self.gap = None;
+        self.queue.extend(std::mem::take(&mut self.after_gap));
+    }
+}
+
+fn bytes(deliveries: &[Arc<Delivery>]) -> usize {
+    deliveries.iter().map(|delivery| delivery.bytes as usize).sum()
+}

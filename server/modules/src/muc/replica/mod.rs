@@ -1,0 +1,373 @@
+//! A room on a node that has a use for it. This file keeps it attached and brings requests to the room; `apply.rs` gives
+//! entries to the followers, and `catch_up.rs` serves those that are behind.
+
+mod apply;
+mod catch_up;
+mod follower;
+mod transfer;
+mod view;
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+use std::time::Duration;
+
+use ahash::HashMap;
+use cluster::NodeId;
+use meerkat_router::session::{End, Session};
+use meerkat_router::{Router, Undecided, in_doubt};
+use parking_lot::Mutex;
+use tokio::sync::oneshot;
+use tokio::time::{Instant, sleep_until};
+use xmpp_core::{BareJid, Jid, Stanza, Type};
+
+use super::link::{Inbox, Link, RETRY, Weighed};
+use super::log::RequestId;
+use super::occupant::{Occupant, Seat, avatar_update};
+use super::wire::{Action, Entry, Item, Outcome, PeerMessage, Request, ToOwner, ToReplica};
+use super::{IDLE, Rooms, busy, is_light};
+use catch_up::CatchUp;
+use follower::Follower;
+pub use transfer::Carried;
+use view::View;
+
+/// A request that is not decided within this time is refused.
+const PATIENCE: Duration = Duration::from_secs(10);
+/// A request that may have taken effect gets this much longer, which covers a commit's timeout and its lookup. Then its
+/// outcome is unknown (delivery: unanswered-commit).
+const MORE_PATIENCE: Duration = Duration::from_secs(10);
+/// Requests that are with the room at one time. Others wait here, and so do their senders.
+const WINDOW: usize = 1_024;
+const WINDOW_BYTES: usize = 1 << 20;
+/// The room is asked this often whether it still knows the replica.
+const PING_EVERY: Duration = Duration::from_secs(30);
+
+pub struct ReplicaHandle {
+    pub inbox: Inbox<Event>,
+    /// Its task holds this while it works, and a session's hooks for a few lines.
+    pub state: Mutex<Replica>,
+}
+
+#[allow(clippy::large_enum_variant, reason = "most are requests")]
+pub enum Event {
+    Request(Request, Waiter),
+    Owner(NodeId, ToReplica),
+    Resume(Arc<Session>, Box<Carried>),
+    Page(catch_up::Page),
+}
+
+/// The receiver of a request's outcome.
+pub enum Waiter {
+    Stanza(Undecided),
+    Task(oneshot::Sender<Outcome>),
+    Nobody,
+}
+
+pub struct Replica {
+    rooms: Arc<Rooms>,
+    router: Arc<Router>,
+    view: View,
+    followers: HashMap<Jid, Follower>,
+    /// Of MUC Light, whose available sessions become followers when there is something to read.
+    members: HashMap<BareJid, Arc<Occupant>>,
+    /// The last private messages.
+    private: VecDeque<RequestId>,
+    catch_up: CatchUp,
+    link: Option<Link<Item>>,
+    /// The snapshot as far as it has come. `None` once it is applied.
+    snapshot: Option<Vec<Entry>>,
+    /// The time to attach, to give an attempt up, or to ping.
+    link_due: Instant,
+    /// In their order, each with its deadline; the first `sent` are with the room.
+    pending: VecDeque<(Request, Waiter, Instant)>,
+    sent: usize,
+    sent_bytes: usize,
+    used: Instant,
+}
+
+pub fn spawn(rooms: Arc<Rooms>, router: Arc<Router>, room: BareJid) -> Arc<ReplicaHandle> {
+    let (followers, members, private, catch_up, pending) = Default::default();
+    let (view, now) = (View::new(room), Instant::now());
+    let replica = Replica {
+        rooms,
+        router,
+        view,
+        followers,
+        members,
+        private,
+        catch_up,
+        link: None,
+        snapshot: None,
+        link_due: now,
+        pending,
+        sent: 0,
+        sent_bytes: 0,
+        used: now,
+    };
+    let handle = Arc::new(ReplicaHandle { inbox: Inbox::new(), state: Mutex::new(replica) });
+    tokio::spawn(run(handle.clone()));
+    handle
+}
+
+async fn run(handle: Arc<ReplicaHandle>) {
+    let mut timer = std::pin::pin!(sleep_until(Instant::now() + PATIENCE));
+    loop {
+        tokio::select! {
+            biased;
+            () = handle.inbox.wake.notified() => tokio::task::coop::consume_budget().await,
+            () = &mut timer => {}
+        }
+        let Some(due) = handle.state.lock().work(&handle) else { return };
+        if timer.is_elapsed() || due < timer.deadline() {
+            timer.as_mut().reset(due);
+        }
+    }
+}
+
+impl Waiter {
+    fn session(&self) -> Option<&Arc<Session>> {
+        if let Waiter::Stanza(stanza) = self { stanza.session() } else { None }
+    }
+
+    pub fn finish(self, outcome: Outcome, router: &Arc<Router>) {
+        match self {
+            Waiter::Stanza(stanza) => stanza.decide(outcome.err(), router),
+            Waiter::Task(task) => _ = task.send(outcome),
+            Waiter::Nobody => {}
+        }
+    }
+}
+
+impl Replica {
+    /// Does all that can be done now. Gives the time at which more is due; `None` when the replica has ended.
+    fn work(&mut self, handle: &Arc<ReplicaHandle>) -> Option<Instant> {
+        self.read(&handle.inbox);
+        let (now, router) = (Instant::now(), &self.router);
+        let is_stale = |link: &Link<Item>| {
+            link.node != router.cluster.owner_node(&self.view.room) || !link.is_unbroken(router)
+        };
+        if handle.inbox.take_cluster_change() && self.link.as_ref().is_none_or(is_stale) {
+            self.detach(Duration::ZERO);
+        }
+        self.refuse_overdue(now);
+        let catch_up_due = self.serve_backlogs(handle, now);
+        if self.rooms.is_stopped() || (self.link.is_none() && self.is_idle()) {
+            return (!self.end(handle)).then_some(now);
+        }
+        if self.link_due <= now {
+            self.tend_link();
+        }
+        let link_due = if self.send() { self.link_due } else { now + RETRY };
+        [Some(link_due), catch_up_due, self.next_deadline()].into_iter().flatten().min()
+    }
+
+    pub fn read(&mut self, inbox: &Inbox<Event>) {
+        for event in inbox.take() {
+            match event {
+                Event::Request(request, waiter) => self.queue(request, waiter),
+                Event::Owner(node, message) => self.receive(node, message),
+                Event::Resume(session, carried) => self.resume(session, *carried),
+                Event::Page(page) => self.receive_page(page),
+            }
+        }
+    }
+
+    fn queue(&mut self, request: Request, waiter: Waiter) {
+        self.used = Instant::now();
+        self.pending.push_back((request, waiter, self.used + PATIENCE));
+    }
+
+    fn request(&mut self, from: Seat, action: Action) {
+        self.queue(Request::new(from, action, &self.router), Waiter::Nobody);
+    }
+
+    fn receive(&mut self, node: NodeId, message: ToReplica) {
+        let link = self.link.as_mut().filter(|link| link.node == node);
+        match (message, link) {
+            (ToReplica::Call { .. }, Some(_)) if self.snapshot.is_some() => {}
+            (ToReplica::Call { .. }, _) => {
+                self.used = Instant::now();
+                self.detach(Duration::ZERO);
+            }
+            (ToReplica::Detached(token), Some(link)) if link.token == token => self.detach(RETRY),
+            (ToReplica::Slice(slice), Some(link)) if link.token == slice.token => {
+                match link.accept(slice.number) {
+                    true => self.apply_all(slice.content),
+                    false => self.detach(RETRY),
+                }
+            }
+            (ToReplica::Detached(_) | ToReplica::Slice(_), _) => {}
+        }
+    }
+
+    fn detach(&mut self, pause: Duration) {
+        (self.link, self.snapshot, self.link_due) = (None, None, Instant::now() + pause);
+        (self.sent, self.sent_bytes) = (0, 0);
+    }
+
+    fn tend_link(&mut self) {
+        let is_idle = self.is_idle();
+        match (&mut self.link, &self.snapshot) {
+            (None, _) => self.attach(),
+            (Some(_), Some(_)) => self.detach(Duration::ZERO),
+            (Some(link), None) => {
+                link.push(if is_idle { Item::Idle } else { Item::Ping });
+                self.link_due = Instant::now() + PING_EVERY;
+                // Without an archive the log is all that a follower can catch up from.
+                if !self.catch_up.has_backlogs
+                    || self.view.state.as_ref().is_some_and(|state| state.is_archived)
+                {
+                    self.view.trim(self.router.now());
+                }
+            }
+        }
+    }
+
+    /// The report has all that the room would lack if it had just come to its node (delivery: room-survives).
+    fn attach(&mut self) {
+        let router = &self.router;
+        let mut link = Link::new(
+            router.cluster.owner_node(&self.view.room),
+            router.cluster.next_session().number,
+            router,
+        );
+        let mut position = self.view.position();
+        for follower in self.followers.values().filter(|follower| follower.is_reported()) {
+            position = position.or_else(|| follower.gap().map(|gap| gap.position.clone()));
+            if !self.view.is_light {
+                link.push(Item::Seated(follower.seat.clone(), follower.own.clone()));
+            }
+        }
+        if self.view.state.as_ref().is_some_and(|state| !state.is_archived) {
+            self.view.log.messages.iter().for_each(|message| link.push(Item::Message(message.clone())));
+        }
+        link.push(Item::Reported(position, self.view.log.floor));
+        (self.link, self.snapshot, self.link_due) = (Some(link), Some(Vec::new()), Instant::now() + PATIENCE);
+    }
+
+    /// False: the link has not taken all.
+    fn send(&mut self) -> bool {
+        let Some(link) = &mut self.link else { return true };
+        // While the room recovers, new requests stay here: those can still be refused if it does not.
+        let is_recovering =
+            self.snapshot.is_some() && self.pending.front().is_some_and(|(first, ..)| first.is_repeated);
+        while self.sent < WINDOW
+            && self.sent_bytes < WINDOW_BYTES
+            && let Some((request, waiter, _)) = self.pending.get_mut(self.sent)
+            && (request.is_repeated || !is_recovering)
+        {
+            // Its client's retry may have overtaken it.
+            request.is_repeated |= waiter.session().is_some_and(|session| self.router.is_superseded(session));
+            link.push(Item::Request(Box::new(request.clone())));
+            request.is_repeated = true;
+            self.sent += 1;
+            self.sent_bytes += request.bytes();
+        }
+        link.flush(|node, slice| {
+            match self.rooms.send(
+                node,
+                &self.view.room,
+                PeerMessage::ToOwner(ToOwner::Slice(slice)),
+                &self.router,
+            )? {
+                PeerMessage::ToOwner(ToOwner::Slice(slice)) => Some(slice),
+                _ => None,
+            }
+        });
+        link.unsent_bytes == 0
+    }
+
+    /// Ends the oldest request.
+    fn decide(&mut self, outcome: Outcome) {
+        let Some((request, waiter, _)) = self.pending.pop_front() else { return };
+        if self.sent > 0 {
+            self.sent -= 1;
+            self.sent_bytes -= request.bytes();
+        }
+        if self.pending.is_empty() {
+            self.pending = VecDeque::new();
+        }
+        match (&request.action, &outcome) {
+            (Action::Resume, _) => self.finish_resume(&request.from, &outcome),
+            // A session can always leave: a new report lacks it.
+            (Action::Stanza(Stanza { type_: Type::Unavailable, .. }) | Action::Drop, Err(_)) => {
+                self.put_out(&request.from);
+                self.detach(RETRY);
+            }
+            _ => {}
+        }
+        waiter.finish(outcome, &self.router);
+    }
+
+    /// A new attachment makes the room forget the requests of the old one.
+    fn refuse_overdue(&mut self, now: Instant) {
+        // A node that is cut off keeps nobody waiting for a room that it has not got.
+        let is_hopeless = self.rooms.is_stopped()
+            || (self.rooms.is_cut_off() && (self.link.is_none() || self.snapshot.is_some()));
+        while let Some(((request, ..), deadline)) = self.pending.front().zip(self.next_deadline()) {
+            let error = match request.may_have_taken_effect() {
+                true if deadline <= now || self.rooms.is_stopped() => in_doubt(),
+                false if deadline <= now || is_hopeless => busy("the room cannot be reached now"),
+                _ => return,
+            };
+            if self.sent > 0 {
+                self.detach(RETRY);
+            }
+            self.router.metrics.rooms.timeouts.add(1);
+            self.decide(Err(error));
+        }
+    }
+
+    fn next_deadline(&self) -> Option<Instant> {
+        let (request, _, deadline) = self.pending.front()?;
+        Some(*deadline + if request.may_have_taken_effect() { MORE_PATIENCE } else { Duration::ZERO })
+    }
+
+    fn is_idle(&self) -> bool {
+        let has_followers = match self.view.is_light {
+            true => self.catch_up.has_backlogs || self.rooms.is_cut_off(),
+            false => !self.followers.is_empty(),
+        };
+        self.pending.is_empty() && !has_followers && (self.view.is_missing || self.used.elapsed() >= IDLE)
+    }
+
+    /// False: more has come meanwhile.
+    fn end(&mut self, handle: &ReplicaHandle) -> bool {
+        self.remove_followers(|_| true);
+        let mut replicas = self.rooms.replicas.lock();
+        handle.inbox.is_empty() && replicas.remove(&self.view.room).is_some()
+    }
+
+    /// The session's address in the room.
+    pub fn address_of(&self, seat: &Seat) -> Option<&Jid> {
+        self.followers
+            .get(&seat.jid)
+            .filter(|follower| follower.seat == *seat && !follower.is_out())
+            .map(|follower| &follower.own.address)
+    }
+
+    pub fn is_non_anonymous(&self) -> bool {
+        self.view.state.as_ref().is_some_and(|state| state.is_non_anonymous)
+    }
+
+    /// Asks the room to put a new avatar hash into the session's presence.
+    pub fn change_avatar(&mut self, session: &Session, hash: &str) {
+        let seat = Seat::of(session);
+        if !self.view.is_light && self.address_of(&seat).is_some() {
+            let update =
+                Stanza::presence(Type::None).with_to(self.view.room.jid()).with_child(&avatar_update(hash));
+            self.request(seat, Action::Command(update));
+        }
+    }
+
+    /// The session has become unavailable, or ends.
+    pub fn leave(&mut self, session: &Session, presence: &Stanza) {
+        let seat = Seat::of(session);
+        let Some(address) = self.address_of(&seat).cloned() else { return };
+        match session.ended() {
+            _ if is_light(&self.view.room) => self.forget(session),
+            // Its client will be back, and is to find a temporary room as it was.
+            Some(End::Shutdown) => self.request(seat, Action::Drop),
+            _ => self.request(seat, Action::Stanza(presence.clone().with_to(address))),
+        }
+    }
+}

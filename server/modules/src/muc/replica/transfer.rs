@@ -1,0 +1,111 @@
+//! A follower whose session is resumed on another node (delivery: resume-whole). It takes its queue and its position along.
+
+use std::sync::Arc;
+
+use meerkat_base::time::Millis;
+use meerkat_router::session::{Delivery, Session};
+use meerkat_storage::MessageId;
+use serde::{Deserialize, Serialize};
+use xmpp_core::Stanza;
+
+use super::Replica;
+use super::follower::{Gap, Standing};
+use crate::muc::occupant::{Occupant, Seat};
+use crate::muc::wire::{Action, Outcome, Reply, shared};
+
+/// About what an occupant of a position takes.
+const OCCUPANT_BYTES: usize = 64;
+
+type Queued = (Stanza, Millis, Option<MessageId>);
+
+#[derive(Serialize, Deserialize)]
+pub struct Carried {
+    #[serde(with = "shared")]
+    pub own: Arc<Occupant>,
+    queue: Vec<Queued>,
+    /// `None`: it is out, or its backlog did not fit.
+    gap: Option<Gap>,
+    after_gap: Vec<Queued>,
+    is_out: bool,
+}
+
+impl Replica {
+    pub fn carry(&mut self, session: &Session, room_left: &mut usize) -> Option<Carried> {
+        let follower =
+            self.followers.get_mut(&session.jid).filter(|follower| follower.seat == Seat::of(session))?;
+        follower.open_gap(self.view.position(), false);
+        let (own, is_out) = (follower.own.clone(), follower.is_out());
+        let backlog = follower.backlog();
+        let queue = Vec::from(std::mem::take(&mut backlog.queue));
+        let after_gap = std::mem::take(&mut backlog.after_gap);
+        backlog.standing = if is_out { Standing::Out } else { Standing::Carried };
+        let bytes = queue.iter().chain(&after_gap).map(|delivery| delivery.bytes as usize).sum::<usize>()
+            + backlog.gap.as_ref().map_or(0, |gap| gap.position.occupants.len() * OCCUPANT_BYTES);
+        let Some(left) = room_left.checked_sub(bytes) else {
+            return Some(Carried { own, queue: Vec::new(), gap: None, after_gap: Vec::new(), is_out: false });
+        };
+        *room_left = left;
+        let pack = |all: Vec<Arc<Delivery>>| {
+            all.iter().map(|one| (one.stanza.clone(), one.time, one.saved)).collect()
+        };
+        Some(Carried {
+            own,
+            queue: pack(queue),
+            gap: backlog.gap.clone(),
+            after_gap: pack(after_gap),
+            is_out,
+        })
+    }
+
+    pub(super) fn resume(&mut self, session: Arc<Session>, carried: Carried) {
+        let unpack = |(stanza, time, saved): Queued| {
+            let mut delivery = self.view.delivery(stanza, time);
+            (delivery.saved, delivery.copy) = (saved, saved.is_none());
+            Arc::new(delivery)
+        };
+        let queues = (
+            carried.queue.into_iter().map(unpack).collect(),
+            carried.after_gap.into_iter().map(unpack).collect(),
+        );
+        let seat = Seat::of(&session);
+        // The room learns of the new session in any case: only that one can leave it.
+        self.request(seat.clone(), Action::Resume);
+        let Some(follower) = self.add_follower(&seat, &carried.own) else {
+            return self.request(seat, Action::Drop);
+        };
+        let backlog = follower.backlog();
+        ((backlog.queue, backlog.after_gap), backlog.gap) = (queues, carried.gap);
+        backlog.standing = if carried.is_out { Standing::Out } else { Standing::Resuming };
+        if backlog.gap.is_none() {
+            self.drop_follower(seat);
+        }
+        self.hurry();
+    }
+
+    /// The room's answer stands behind all that the session's former node had been sent.
+    pub(super) fn finish_resume(&mut self, seat: &Seat, outcome: &Outcome) {
+        let follower = self
+            .followers
+            .get_mut(&seat.jid)
+            .filter(|follower| follower.seat == *seat && follower.standing() == Standing::Resuming);
+        match (follower, outcome) {
+            (Some(follower), Ok(Reply::Resumed(own))) => {
+                (follower.own, follower.backlog().standing) = (own.clone(), Standing::In)
+            }
+            (Some(_), _) => self.put_out(seat),
+            (None, _) => {}
+        }
+        self.hurry();
+    }
+
+    /// The session has ended, or goes on on another node: what came for it alone since it left is forwarded.
+    pub fn forget(&mut self, session: &Session) {
+        if self.followers.get(&session.jid).is_some_and(|follower| follower.seat == Seat::of(session))
+            && let Some(mut backlog) =
+                self.remove_follower(&session.jid).and_then(|follower| follower.backlog)
+        {
+            backlog.close_gap();
+            backlog.queue.into_iter().for_each(|delivery| _ = session.put_if_room(&delivery));
+        }
+    }
+}

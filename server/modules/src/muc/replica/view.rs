@@ -1,0 +1,140 @@
+//! The room as a replica knows it.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, OnceLock};
+
+use meerkat_base::time::Millis;
+use meerkat_router::session::{Addressing, Delivery};
+use xmpp_core::{BareJid, Jid, Stanza};
+
+use crate::muc::affiliation::Role;
+use crate::muc::is_light;
+use crate::muc::log::Log;
+use crate::muc::occupant::Occupant;
+use crate::muc::wire::{Position, RoomState};
+
+/// With fewer occupants, writing all their presences anew for each joiner costs little.
+const LARGE: usize = 128;
+
+pub struct View {
+    pub room: BareJid,
+    pub is_light: bool,
+    /// `None`: not known yet, or there is no such room.
+    pub state: Option<Arc<RoomState>>,
+    /// The owner node has said that there is none.
+    pub is_missing: bool,
+    pub log: Log,
+    visible: BTreeMap<Jid, Arc<Occupant>>,
+    /// Shared by all who fall behind before the occupants change.
+    hashes: OnceLock<Arc<Vec<(Jid, u64)>>>,
+}
+
+/// The way from the occupants of a position to those of now.
+#[derive(Default)]
+pub struct Changes {
+    pub gone: Vec<Jid>,
+    pub changed: Vec<Arc<Occupant>>,
+}
+
+impl View {
+    pub fn new(room: BareJid) -> View {
+        let (log, visible, hashes) = Default::default();
+        View { is_light: is_light(&room), room, state: None, is_missing: false, log, visible, hashes }
+    }
+
+    pub fn set_state(&mut self, state: Arc<RoomState>) {
+        // The room was destroyed, and another has its name.
+        if self.state.as_ref().is_some_and(|before| before.fence.room != state.fence.room) {
+            self.log = Log::default();
+        }
+        (self.state, self.is_missing) = (Some(state), false);
+    }
+
+    pub fn occupants(&self) -> &BTreeMap<Jid, Arc<Occupant>> {
+        &self.visible
+    }
+
+    pub fn occupants_mut(&mut self) -> &mut BTreeMap<Jid, Arc<Occupant>> {
+        self.hashes.take();
+        &mut self.visible
+    }
+
+    pub fn position(&self) -> Option<Position> {
+        let hashes = || {
+            Arc::new(
+                self.visible
+                    .iter()
+                    .map(|(address, occupant)| (address.clone(), occupant.presence_hash()))
+                    .collect(),
+            )
+        };
+        Some(Position {
+            state: self.state.clone()?,
+            mark: self.log.newest(),
+            occupants: self.hashes.get_or_init(hashes).clone(),
+        })
+    }
+
+    pub fn changes_since(&self, known: &[(Jid, u64)]) -> Changes {
+        let is_known = |occupant: &Occupant| {
+            known
+                .binary_search_by(|(address, hash)| {
+                    (address, *hash).cmp(&(&occupant.address, occupant.presence_hash()))
+                })
+                .is_ok()
+        };
+        Changes {
+            gone: known
+                .iter()
+                .map(|(address, _)| address)
+                .filter(|address| !self.visible.contains_key(*address))
+                .cloned()
+                .collect(),
+            changed: self.visible.values().filter(|occupant| !is_known(occupant)).cloned().collect(),
+        }
+    }
+
+    pub fn is_non_anonymous(&self) -> bool {
+        self.state.as_ref().is_some_and(|state| state.is_non_anonymous)
+    }
+
+    /// XEP-0045 sections 7.2.3 and 7.2.4.
+    pub fn shows_real_jids_to(&self, reader: &Occupant) -> bool {
+        self.is_non_anonymous() || reader.role == Role::Moderator
+    }
+
+    /// A cached presence nearly doubles an occupant's memory. So only large rooms cache, only the form that most readers
+    /// get, and only until the next `trim`.
+    pub fn shown(&self, occupant: &Occupant, sees_real_jids: bool) -> Arc<Delivery> {
+        match self.visible.len() >= LARGE && sees_real_jids == self.is_non_anonymous() {
+            true => occupant.shown_cached(sees_real_jids),
+            false => occupant.shown(sees_real_jids),
+        }
+    }
+
+    /// The others with their real addresses, for a reader that has become a moderator.
+    pub fn unveiled(&self, before: &Occupant, reader: &Occupant) -> Vec<Arc<Delivery>> {
+        if self.shows_real_jids_to(before) || !self.shows_real_jids_to(reader) {
+            return Vec::new();
+        }
+        self.visible
+            .values()
+            .filter(|other| other.address != reader.address)
+            .map(|other| self.shown(other, true))
+            .collect()
+    }
+
+    pub fn delivery(&self, stanza: Stanza, time: Millis) -> Delivery {
+        Delivery::shared(stanza, time, if self.is_light { Addressing::BareJid } else { Addressing::FullJid })
+    }
+
+    /// Without an archive the replicas have the history for the room's next owner node.
+    pub fn trim(&mut self, now: Millis) {
+        self.log.trim(
+            self.state.as_ref().filter(|state| !state.is_archived).map_or(0, |state| state.history),
+            now,
+        );
+        self.hashes.take();
+        self.visible.values().for_each(|occupant| occupant.forget_shown());
+    }
+}

@@ -1,0 +1,87 @@
+//! Requests that come twice: from a replica that attaches again, or from a client that sends its unacknowledged
+//! messages again on a new session (delivery: room-survives, client-retry).
+
+use ahash::{HashMap, HashSet};
+use meerkat_base::time::Millis;
+use meerkat_router::{RETRY_MAX_AGE, retry_fingerprint};
+use meerkat_storage::archive::{End, Filter};
+use meerkat_storage::{RemoteJidHash, StoreError};
+use xmpp_core::{BareJid, StanzaError};
+
+use super::{Room, Tenure};
+use crate::muc::log::{Message, RequestId};
+use crate::muc::store_away;
+use crate::muc::wire::{Action, Request};
+
+/// Twice as many messages as one session can have unacknowledged by default.
+const RETRIED: usize = 128;
+/// More than one sender can have under way.
+const REPEATED: usize = 2_048;
+/// For the sender's other sessions, on nodes with other clocks.
+const MARGIN: Millis = 15_000;
+
+/// The latest messages of each sender in the archive, for the requests of one commit.
+pub type Archived = HashMap<BareJid, Latest>;
+
+#[derive(Default)]
+pub struct Latest {
+    requests: HashSet<RequestId>,
+    fingerprints: HashSet<u64>,
+}
+
+impl Room {
+    /// Whether a repeated request was carried out, here or on the room's last owner node. If the archive cannot be read,
+    /// the request must not be refused: the task ends, and its successor gets the request again.
+    pub(super) async fn was_said(
+        &mut self,
+        request: &Request,
+        archived: &mut Archived,
+    ) -> Result<bool, StanzaError> {
+        let (Action::Stanza(stanza) | Action::Command(stanza)) = &request.action else { return Ok(false) };
+        if !request.is_repeated {
+            return Ok(false);
+        }
+        let (sender, fingerprint) =
+            (request.from.jid.bare(), retry_fingerprint(&self.without_forged(stanza)));
+        let is_original = |message: &Message| {
+            message.request == request.id
+                || (fingerprint.is_some()
+                    && message.sender.bare_str() == sender.as_str()
+                    && retry_fingerprint(&message.stanza) == fingerprint)
+        };
+        if self.log.messages.iter().any(|message| is_original(message)) {
+            return Ok(true);
+        }
+        if self.is_archived() && self.tenure != Tenure::Over && !archived.contains_key(&sender) {
+            match self.read_latest(&sender, request.time).await {
+                Ok(latest) => _ = archived.insert(sender.clone(), latest),
+                Err(_) => self.tenure = Tenure::Over,
+            }
+        }
+        if self.tenure == Tenure::Over {
+            return Err(store_away(()));
+        }
+        Ok(archived.get(&sender).is_some_and(|latest| {
+            latest.requests.contains(&request.id)
+                || fingerprint.is_some_and(|own| latest.fingerprints.contains(&own))
+        }))
+    }
+
+    async fn read_latest(&self, sender: &BareJid, time: Millis) -> Result<Latest, StoreError> {
+        let read = async |age: Millis, limit: usize| {
+            let (with, start) = (Some(RemoteJidHash::of(sender)), Some(time.saturating_sub(age)));
+            let filter = Filter { with, start, ..Filter::default() };
+            self.router.store.archived(self.number(), &filter, End::Newest, limit).await
+        };
+        let mut saved = read(RETRY_MAX_AGE, RETRIED).await?;
+        if saved.len() == RETRIED && saved[0].time + MARGIN >= time {
+            saved = read(MARGIN, REPEATED).await?;
+        }
+        let mut latest = Latest::default();
+        for message in saved.iter().filter_map(|saved| Message::read(saved, self.number(), &self.router)) {
+            latest.requests.insert(message.request);
+            latest.fingerprints.extend(retry_fingerprint(&message.stanza));
+        }
+        Ok(latest)
+    }
+}

@@ -1,0 +1,254 @@
+//! Mediated invitations (section 7.8.2). A direct one (XEP-0249) is a plain message between two accounts.
+
+use std::sync::Arc;
+
+use futures_util::future::join_all;
+use meerkat_base::random::random_id;
+use meerkat_base::time::Millis;
+use xmpp_core::{BareJid, Condition, Element, Jid, Kind, Stanza, StanzaError, Type, ns};
+
+use super::stored::MemberChanges;
+use super::{Actor, Room, parse_jid, reason_in};
+use crate::muc::affiliation::Affiliation;
+use crate::muc::occupant::Note;
+use crate::muc::store_away;
+
+/// Invitations that a room remembers, to recognize duplicates and bounces.
+const REMEMBERED: usize = 256;
+/// A longer stanza ID is replaced, since the room keeps it in memory.
+const ID_BYTES: usize = 128;
+/// An invitation is a duplicate if it follows the automatic one within this time.
+const DUPLICATE_WITHIN: Millis = 30_000;
+
+pub struct SentInvitation {
+    id: Arc<str>,
+    inviter: Jid,
+    invitee: Jid,
+    time: Millis,
+    cause: InvitationCause,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum InvitationCause {
+    /// An admin granted membership, and the room sent the invitation automatically.
+    NewMember,
+    /// The inviter requested it. If it made the invitee a member, this has the version of that change.
+    Request(Option<u64>),
+}
+
+impl Room {
+    /// All invitations of a message are checked before the first is sent, so that a refused message changes nothing.
+    pub(super) async fn mediate(
+        &mut self,
+        actor: &Actor,
+        stanza: &Stanza,
+        x: &Element,
+    ) -> Result<(), StanzaError> {
+        let asked: Vec<&Element> =
+            x.elements().filter(|asked| matches!(asked.name(), "invite" | "decline")).collect();
+        if asked.is_empty() {
+            return Err(StanzaError::bad_request().with_text("<invite/> or <decline/> is missing"));
+        }
+        let (mut checked, mut newcomers) = (Vec::new(), MemberChanges::new());
+        for asked in asked {
+            self.count_invitation(actor)?;
+            let to = parse_jid(asked.attribute("to").unwrap_or_default())?;
+            let reason = reason_in(asked)?.map(|reason| Element::new("reason", ns::MUC_USER).text(&reason));
+            let passed = Element::new(asked.name(), ns::MUC_USER)
+                .children(reason)
+                .children(asked.find("continue", ns::MUC_USER).cloned());
+            if asked.name() == "invite" {
+                self.check_inviter(actor)?;
+                self.check_invitee(actor, &to).await?;
+                newcomers.extend(self.membership_for(&to));
+            } else {
+                actor.require(Affiliation::None)?;
+            }
+            checked.push((to, passed));
+        }
+        self.check_count(&newcomers)?;
+        for (to, passed) in checked {
+            match passed.name() {
+                "invite" => self.invite(actor, to, stanza.id.as_deref(), passed).await?,
+                _ => {
+                    let message = Stanza { id: stanza.id.clone(), ..self.own_message(Type::None) };
+                    self.decline(actor, &to, message, passed).await
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// A user has sent a direct invitation to this room, which the invitee must then be able to join.
+    pub(super) async fn note_direct_invitation(&mut self, inviter: &BareJid) {
+        if self.affiliation_of(inviter) == Affiliation::Owner {
+            self.unlock().await;
+        }
+    }
+
+    fn check_inviter(&self, actor: &Actor) -> Result<(), StanzaError> {
+        if actor.affiliation < Affiliation::Admin {
+            actor.inside()?;
+            if self.record.config.members_only && !self.record.config.members_invite {
+                return Err(StanzaError::forbidden().with_text("only admins and owners invite to this room"));
+            }
+        }
+        Ok(())
+    }
+
+    /// A missing account and one that blocks the inviter get the same error.
+    async fn check_invitee(&self, actor: &Actor, to: &Jid) -> Result<(), StanzaError> {
+        // A domain's membership would be that of all its accounts.
+        if to.local().is_none() || self.router.has_rooms_at(to.domain()) {
+            return Err(StanzaError::bad_request().with_text("only accounts are invited"));
+        }
+        if !self.router.is_served(to.domain()) {
+            return self.router.find_route(self.jid.domain(), to.domain()).map(drop);
+        }
+        match self.router.accounts.find(&to.bare()).get().await.map_err(store_away)? {
+            Some(invitee) if !invitee.blocks(&actor.jid) && !invitee.blocks(&self.jid.jid()) => Ok(()),
+            _ => Err(not_invited(to, StanzaError::service_unavailable())),
+        }
+    }
+
+    /// The membership that an invitation grants, if the invitee needs one to join.
+    fn membership_for(&self, invitee: &Jid) -> MemberChanges {
+        let invitee = invitee.bare();
+        match self.record.config.members_only && self.affiliation_of(&invitee) == Affiliation::None {
+            true => vec![(invitee.clone(), self.member_as(&invitee, Affiliation::Member))],
+            false => Vec::new(),
+        }
+    }
+
+    /// Membership is granted only after the invitation was accepted for delivery. The invitee's join cannot overtake it,
+    /// because the room decides one request at a time.
+    async fn invite(
+        &mut self,
+        actor: &Actor,
+        to: Jid,
+        id: Option<&str>,
+        invite: Element,
+    ) -> Result<(), StanzaError> {
+        let membership = self.membership_for(&to);
+        if membership.is_empty() && self.take_duplicate(actor, &to, &invite) {
+            return Ok(());
+        }
+        let id = id.filter(|id| id.len() <= ID_BYTES).map_or_else(random_id, str::to_owned);
+        let mut sent = self.send_invitation(actor, to, id, invite).await?;
+        if !membership.is_empty() {
+            self.change_members(membership, actor.note(None)).await?;
+            sent.cause = InvitationCause::Request(Some(self.record.version));
+        }
+        self.remember_invitation(sent);
+        self.unlock().await;
+        Ok(())
+    }
+
+    /// Conversations grants membership and then invites, which would notify the invitee twice. An invitation with a reason
+    /// or a thread is not a duplicate.
+    fn take_duplicate(&mut self, actor: &Actor, to: &Jid, invite: &Element) -> bool {
+        let now = self.router.now();
+        let automatic = self.invitations.iter_mut().find(|sent| {
+            sent.cause == InvitationCause::NewMember
+                && now <= sent.time + DUPLICATE_WITHIN
+                && sent.invitee.bare_str() == to.bare_str()
+                && sent.inviter.bare_str() == actor.jid.bare_str()
+        });
+        let Some(automatic) = automatic else { return false };
+        automatic.cause = InvitationCause::Request(None);
+        invite.elements().next().is_none()
+    }
+
+    /// Section 9.5.
+    pub(super) async fn invite_new_members(&mut self, actor: &Actor, mut newcomers: Vec<BareJid>) {
+        newcomers.retain(|jid| {
+            self.record.config.members_only
+                && !actor.is_operator
+                && !self.router.has_rooms_at(jid.domain())
+                && self.count_invitation(actor).is_ok()
+        });
+        let all = join_all(newcomers.into_iter().map(|to| self.invite_new_member(actor, to.into()))).await;
+        for sent in all.into_iter().flatten() {
+            self.remember_invitation(SentInvitation { cause: InvitationCause::NewMember, ..sent });
+        }
+    }
+
+    async fn invite_new_member(&self, actor: &Actor, to: Jid) -> Result<SentInvitation, StanzaError> {
+        self.check_invitee(actor, &to).await?;
+        self.send_invitation(actor, to, random_id(), Element::new("invite", ns::MUC_USER)).await
+    }
+
+    /// The invitation is saved like any message, and queued for an account that is offline.
+    async fn send_invitation(
+        &self,
+        actor: &Actor,
+        to: Jid,
+        id: String,
+        invite: Element,
+    ) -> Result<SentInvitation, StanzaError> {
+        let password = Some(&self.record.config.password).filter(|password| !password.is_empty());
+        let x = Element::new("x", ns::MUC_USER)
+            .child(invite.attr("from", actor.jid.as_str()))
+            .children(password.map(|password| Element::new("password", ns::MUC_USER).text(password)));
+        let message = self.own_message(Type::None).with_id(&id).with_to(to.clone());
+        let message = message.with_child(&x).with_child(&Element::new("store", ns::HINTS));
+        self.router.send_until_handled(message).await.map_err(|error| not_invited(&to, error))?;
+        Ok(SentInvitation {
+            id: id.into(),
+            inviter: actor.jid.clone(),
+            invitee: to,
+            time: self.router.now(),
+            cause: InvitationCause::Request(None),
+        })
+    }
+
+    fn remember_invitation(&mut self, sent: SentInvitation) {
+        self.invitations.truncate(REMEMBERED - 1);
+        self.invitations.push_front(sent);
+    }
+
+    /// Another server reports a mistyped address only later. The membership that the invitation granted is then revoked,
+    /// and the inviter receives the error.
+    pub(super) async fn undo_bounced_invitation(&mut self, actor: &Actor, bounce: &Stanza) {
+        let place = self.invitations.iter().position(|sent| {
+            bounce.kind == Kind::Message
+                && sent.invitee == actor.jid
+                && bounce.id.as_deref() == Some(&*sent.id)
+        });
+        let Some(sent) = place.and_then(|place| self.invitations.remove(place)) else { return };
+        let (InvitationCause::Request(granted), Some(error)) = (sent.cause, bounce.error()) else { return };
+        let invitee = sent.invitee.bare();
+        // A later change of the affiliation stands.
+        if self.members.get(&invitee).is_some_and(|member| Some(member.changed) == granted) {
+            let revoked = vec![(invitee.clone(), self.member_as(&invitee, Affiliation::None))];
+            let _ = self.change_members(revoked, Note::default()).await;
+        }
+        let error = not_invited(&sent.invitee, StanzaError { by: None, ..error }).to_element();
+        let reply = self.own_message(Type::Error).with_id(&sent.id).with_to(sent.inviter).with_child(&error);
+        Box::pin(self.router.send(reply)).await;
+    }
+
+    /// Only to those who could have invited: else the room would pass on anybody's words to anybody. The sender is not told,
+    /// who would learn by that who is in the room.
+    async fn decline(&mut self, actor: &Actor, to: &Jid, message: Stanza, decline: Element) {
+        let message = message
+            .with_child(&Element::new("x", ns::MUC_USER).child(decline.attr("from", actor.jid.bare_str())));
+        let is_inside = self.send_to_those(|occupant| occupant.account() == to.bare(), message.clone());
+        if !is_inside
+            && self.members.get(&to.bare()).is_some_and(|member| member.affiliation >= Affiliation::Member)
+        {
+            Box::pin(self.router.send(message.with_to(to.to_bare()))).await;
+        }
+    }
+}
+
+/// The error for the inviter.
+fn not_invited(invitee: &Jid, error: StanzaError) -> StanzaError {
+    match error.condition {
+        Condition::ServiceUnavailable => {
+            StanzaError::item_not_found().with_text(format!("{invitee} cannot be invited"))
+        }
+        _ if error.text.is_some() => error,
+        _ => error.with_text(format!("{invitee} cannot be invited now")),
+    }
+}

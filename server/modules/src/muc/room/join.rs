@@ -1,0 +1,260 @@
+//! Entering a room (section 7.2), and making one by entering it (section 10.1).
+
+use std::sync::Arc;
+
+use aws_lc_rs::constant_time::verify_slices_are_equal;
+use meerkat_base::percent;
+use meerkat_base::time::Millis;
+use meerkat_storage::archive::{End, Filter};
+use meerkat_storage::refusal::KEY_BYTES;
+use meerkat_telemetry::limit::Bound;
+use xmpp_core::{BareJid, Condition, Element, ErrorType, Jid, Stanza, StanzaError, date};
+
+use super::stored::MemberChanges;
+use super::{Room, child_named};
+use crate::muc::affiliation::{Affiliation, Role};
+use crate::muc::config::RoomConfig;
+use crate::muc::log::{Log, Message};
+use crate::muc::nick;
+use crate::muc::occupant::{Note, Occupant, Seat};
+use crate::muc::record::Record;
+use crate::muc::wire::Joiner;
+
+/// A new room that its owner does not configure has the defaults after so long (section 10.1.1).
+const LOCKED: Millis = 300_000;
+/// Admins and owners that a full room still admits (section 7.2.9).
+const ADMINS_BEYOND: usize = 20;
+const SESSIONS_OF_A_NICK: usize = 32;
+/// Markers and reactions stand between the messages of the history: so many times more are read.
+const HISTORY_READ: usize = 4;
+
+impl Room {
+    pub(super) async fn join(
+        &mut self,
+        seat: &Seat,
+        address: Jid,
+        presence: &Stanza,
+        x: &Element,
+    ) -> Result<(), StanzaError> {
+        self.check_majority()?;
+        let (account, is_new) = (seat.jid.bare(), !self.exists());
+        if seat.session().is_none() {
+            if self.router.is_served(account.domain()) || seat.jid.as_str().len() > KEY_BYTES {
+                return Err(StanzaError::not_acceptable().with_text("only a session can enter a room"));
+            }
+            self.call(&[self.router.node()], true).await;
+        }
+        if is_new {
+            self.create_by_joining(&account).await?;
+        }
+        let is_rejoin = self.occupant_of(&seat.jid).is_some_and(|own| own.seats().any(|known| known == seat));
+        if !is_rejoin {
+            self.check_entry(&account, &address)?;
+            self.check_newcomer(&account, &address, x)?;
+        }
+        let history = self.history_for(child_named(x, "history")).await;
+        // An earlier session of this address, whose end has not come yet.
+        if self
+            .occupant_of(&seat.jid)
+            .is_some_and(|earlier| nick::key_of(&earlier.address) != nick::key_of(&address))
+        {
+            self.unseat(&seat.jid, None, Note::default());
+        }
+        let occupant = self.with_session(&address, seat, presence);
+        let codes = [
+            (self.record.config.non_anonymous, 100),
+            (self.is_logged(), 170),
+            (is_new || self.record.locked_until > 0, 201),
+        ];
+        let mut own = Note::confirming(presence, &occupant.address);
+        own.codes.splice(..0, codes.into_iter().filter_map(|(holds, code)| holds.then_some(code)));
+        own.more = Some(self.version_element(None, self.record.version));
+        let mut before = self.affiliations_since(x, occupant.affiliation);
+        before.extend((!self.record.avatar_hashes.is_empty()).then(|| self.avatar_presence()));
+        self.put_occupant(occupant, None, Some(Joiner { seat: seat.clone(), before, own, history }));
+        Ok(())
+    }
+
+    async fn create_by_joining(&mut self, owner: &BareJid) -> Result<(), StanzaError> {
+        if let Some(destroyed) = self
+            .record
+            .destroyed
+            .as_ref()
+            .filter(|destroyed| !destroyed.owners.contains(owner) && !self.is_abandoned())
+        {
+            let address = destroyed.alternate.as_ref().map(join_uri);
+            let gone = StanzaError::new(Condition::Gone)
+                .with_text(destroyed.reason.as_deref().unwrap_or("the room was destroyed"));
+            return Err(StanzaError { address, ..gone });
+        }
+        self.check_may_create(owner)?;
+        let settings = &self.config().modules.muc;
+        let locked_until = if settings.lock_new_rooms { self.router.now() + LOCKED } else { 0 };
+        let record = Record { config: RoomConfig::new(settings), locked_until, ..Record::default() };
+        self.create(record, self.sole_owner(owner), Some(owner)).await
+    }
+
+    /// Opens a new room with its default configuration. Dino and most bots never submit the form of section 10.1, so the
+    /// owner's first message, subject or invitation does this too. After a failure the lock's timeout opens the room.
+    pub(super) async fn unlock(&mut self) {
+        if self.record.locked_until > 0 {
+            let _ = self.change_record(|record| record.locked_until = 0).await;
+        }
+    }
+
+    pub(super) async fn create_for_operator(&mut self, owner: &BareJid) -> Result<(), StanzaError> {
+        if self.exists() {
+            return Err(StanzaError::conflict().with_text(format!("the room {} exists already", self.jid)));
+        }
+        let config = RoomConfig { persistent: true, ..RoomConfig::new(&self.config().modules.muc) };
+        self.create(Record { config, ..Record::default() }, self.sole_owner(owner), None).await
+    }
+
+    fn sole_owner(&self, owner: &BareJid) -> MemberChanges {
+        vec![(owner.clone(), self.member_as(owner, Affiliation::Owner))]
+    }
+
+    /// The conditions that hold for as long as somebody is in.
+    fn check_entry(&self, account: &BareJid, address: &Jid) -> Result<(), StanzaError> {
+        match self.affiliation_of(account) {
+            Affiliation::Owner => {}
+            _ if self.record.locked_until > 0 => {
+                return Err(StanzaError::item_not_found().with_text("the room's owner has not opened it yet"));
+            }
+            Affiliation::Outcast => {
+                return Err(StanzaError::forbidden().with_text("you are banned from the room"));
+            }
+            Affiliation::None if self.record.config.members_only => {
+                return Err(StanzaError::registration_required().with_text("the room is for members only"));
+            }
+            _ => {}
+        }
+        self.check_nick(account, address)
+    }
+
+    /// Section 7.2.8.
+    pub(super) fn check_nick(&self, account: &BareJid, address: &Jid) -> Result<(), StanzaError> {
+        let key = nick::key_of(address);
+        let holder = self
+            .occupants
+            .get(&key)
+            .map(|occupant| occupant.account())
+            .or_else(|| self.reserved.get(&key).cloned());
+        match holder.is_none_or(|holder| holder == *account) {
+            true => Ok(()),
+            false => {
+                Err(StanzaError::conflict()
+                    .with_text("somebody else has this nick, or one that looks like it"))
+            }
+        }
+    }
+
+    fn check_newcomer(&self, account: &BareJid, address: &Jid, x: &Element) -> Result<(), StanzaError> {
+        let config = &self.record.config;
+        let given = child_named(x, "password").map(Element::content).unwrap_or_default();
+        if !config.password.is_empty()
+            && verify_slices_are_equal(given.as_bytes(), config.password.as_bytes()).is_err()
+        {
+            return Err(StanzaError::not_authorized().with_text("the room's password is missing or wrong"));
+        }
+        self.check_capacity(account, address)
+    }
+
+    /// Section 7.2.9: is there a place for one more session under this nick?
+    pub(super) fn check_capacity(&self, account: &BareJid, address: &Jid) -> Result<(), StanzaError> {
+        let wanted = self.record.config.max_occupants.unwrap_or(u32::MAX);
+        let most = self.config().modules.muc.occupants.min(wanted) as usize;
+        let beyond = if self.affiliation_of(account) >= Affiliation::Admin { ADMINS_BEYOND } else { 0 };
+        let own = self.occupants.get(&nick::key_of(address));
+        if own.map_or(self.occupants.len() >= most + beyond, |own| own.sessions.len() >= SESSIONS_OF_A_NICK) {
+            self.router.metrics.refused(Bound::Occupants);
+            return Err(StanzaError::service_unavailable()
+                .with_type(ErrorType::Wait)
+                .with_text("the room is full"));
+        }
+        Ok(())
+    }
+
+    /// Seats a session that was in the room under its last owner node, or before a cut, unless it may not be any more.
+    pub(super) fn restore(
+        &mut self,
+        seat: &Seat,
+        presence: &Stanza,
+        address: &Jid,
+        reported: Option<&Occupant>,
+        role: Role,
+    ) {
+        if self.seats.contains_key(&seat.jid) || self.check_entry(&seat.jid.bare(), address).is_err() {
+            return;
+        }
+        let mut occupant = self.with_session(address, seat, presence);
+        if occupant.sessions.len() == 1
+            && reported.is_none_or(|reported| reported.affiliation == occupant.affiliation)
+        {
+            occupant.role = role;
+            occupant.is_visible = reported.map_or(self.is_shown(role, false), |reported| reported.is_visible);
+        }
+        if let Some(reported) = reported {
+            occupant.sessions.sort_by_key(|(own, _)| {
+                reported.seats().position(|known| known.jid == own.jid).unwrap_or(usize::MAX)
+            });
+        }
+        self.put_occupant(occupant, None, None);
+    }
+
+    /// Sections 7.2.13 and 7.2.14. A store that is away keeps nobody out.
+    async fn history_for(&mut self, limits: Option<&Element>) -> Vec<Stanza> {
+        let number = |name| limits?.attribute(name)?.trim().parse::<u64>().ok();
+        let count = number("maxstanzas").unwrap_or(u64::MAX);
+        let mut characters = number("maxchars").unwrap_or(u64::MAX);
+        let since = limits.and_then(|limits| date::parse_utc(limits.attribute("since")?));
+        let since = since.max(
+            number("seconds").map(|seconds| self.router.now().saturating_sub(seconds.saturating_mul(1_000))),
+        );
+        if self.history.is_none() && count > 0 && characters > 0 {
+            self.read_history().await;
+        }
+        let messages = self.history.iter().flat_map(|history| &history.messages).rev();
+        let newest = messages
+            .take(count as usize)
+            .take_while(|message| Some(message.time) >= since)
+            .map(|message| message.delayed(&self.jid));
+        let fits = |stanza: &Stanza| {
+            let mut xml = Vec::new();
+            stanza.write_to(&self.jid.jid(), &mut xml);
+            characters
+                .checked_sub(String::from_utf8_lossy(&xml).chars().count() as u64)
+                .map(|left| characters = left)
+                .is_some()
+        };
+        let mut history: Vec<Stanza> = newest.take_while(fits).collect();
+        history.reverse();
+        history
+    }
+
+    async fn read_history(&mut self) {
+        let mut messages: Vec<_> = self.log.messages.iter().cloned().collect();
+        if self.is_archived() {
+            let limit = self.record.config.history as usize * HISTORY_READ;
+            let Ok(saved) =
+                self.router.store.archived(self.number(), &Filter::default(), End::Newest, limit).await
+            else {
+                return;
+            };
+            messages = saved
+                .iter()
+                .filter_map(|saved| Message::read(saved, self.number(), &self.router))
+                .map(Arc::new)
+                .collect();
+        }
+        self.history = Some(Log::default());
+        messages.iter().for_each(|message| self.add_to_history(message));
+    }
+}
+
+/// RFC 5122 section 2.2. Room names such as `#help` or `why?` have characters with a meaning in a URI.
+fn join_uri(room: &Jid) -> String {
+    let local = room.local().map(|local| percent::encode(local) + "@").unwrap_or_default();
+    let nick = room.resource().map(|nick| format!("/{}", percent::encode(nick))).unwrap_or_default();
+    format!("xmpp:{local}{}{nick}?join", room.domain())
+}

@@ -1,0 +1,165 @@
+//! Notifies members who are not in the room: by push notification, and by forwarding a message that mentions them
+//! (XEP-0452).
+
+use std::collections::BTreeSet;
+
+use meerkat_router::forwarded;
+use meerkat_router::hooks::{RoomMembers, RoomMessage};
+use meerkat_router::storable::FORWARDED_MENTIONS;
+use meerkat_services::archive::reference::may_be_retraction;
+use meerkat_storage::{Saved, StoreError};
+use xmpp_core::{BareJid, ChildRef, Element, Jid, Stanza, Type, ns};
+
+use super::Room;
+use crate::muc::affiliation::Affiliation;
+use crate::muc::log::Message;
+use crate::muc::record::Member;
+use crate::muc::{is_light, nick};
+use crate::xmpp_uri;
+
+/// Of one message.
+const MENTIONED: usize = 16;
+/// Limits the search of an offline queue. In a room with an archive the copy is on the first page.
+const QUEUE_PAGE: usize = 128;
+const QUEUE_PAGES: usize = 8;
+
+impl Room {
+    pub(super) fn notify_concerned(&self, message: &Message) {
+        let mentioned = self.mentioned_in(message);
+        let wants_mentions = |account: &&BareJid| {
+            (self.affiliation_of(account) >= Affiliation::Member || self.has_seat(account))
+                && self.members.get(*account).is_none_or(|member| member.offline != Some(false))
+        };
+        let concerned: Vec<BareJid> = mentioned.iter().filter(wants_mentions).cloned().collect();
+        if !concerned.is_empty()
+            || may_be_retraction(&message.stanza)
+            || self.members.values().any(|member| self.is_notified(member))
+        {
+            let members = || self.members_to_notify();
+            let message = RoomMessage {
+                room: &self.jid,
+                stanza: &message.stanza,
+                sender: &message.sender,
+                mentioned: &concerned,
+                version: self.record.version + self.record.configured,
+                members: &members,
+            };
+            for (_, hook) in &self.router.modules().delivered {
+                hook.on_room_message(&message, &self.router);
+            }
+        }
+        if self.record.config.forwards_mentions {
+            self.forward_mentions(message, mentioned);
+        }
+    }
+
+    /// MUC Light adds members without asking them. To their devices that is an invitation.
+    pub(super) fn notify_added(&self, added: &[BareJid], by: &BareJid) {
+        let added: Vec<BareJid> = added.iter().filter(|jid| *jid != by).cloned().collect();
+        if added.is_empty() {
+            return;
+        }
+        let invite = Element::new("invite", ns::MUC_USER).attr("from", by);
+        let invitation =
+            self.own_message(Type::None).with_child(&Element::new("x", ns::MUC_USER).child(invite));
+        for (_, hook) in &self.router.modules().delivered {
+            hook.on_unattended(&invitation, None, &added, &self.router);
+        }
+    }
+
+    /// True if the member gets a push notification for every message while not in the room.
+    fn is_notified(&self, member: &Member) -> bool {
+        member.affiliation >= Affiliation::Member
+            && member.offline.unwrap_or_else(|| self.record.config.members_only || is_light(&self.jid))
+    }
+
+    fn members_to_notify(&self) -> RoomMembers {
+        let notified =
+            self.members.iter().filter(|(jid, member)| !jid.is_domain() && self.is_notified(member));
+        RoomMembers {
+            notified: notified.map(|(jid, member)| (jid.clone(), member.nick.clone())).collect(),
+            joined: self.seats.keys().cloned().collect(),
+        }
+    }
+
+    fn has_seat(&self, account: &BareJid) -> bool {
+        self.seats.keys().any(|session| session.bare_str() == account.as_str())
+    }
+
+    fn forward_mentions(&self, message: &Message, mut absent: BTreeSet<BareJid>) {
+        absent.retain(|account| {
+            self.members.get(account).is_some_and(|member| member.affiliation >= Affiliation::Member)
+        });
+        absent.retain(|account| !self.has_seat(account));
+        let Some(permit) = self.rooms.relays.clone().try_acquire_owned().ok().filter(|_| !absent.is_empty())
+        else {
+            return;
+        };
+        let mentions = Element::new("mentions", FORWARDED_MENTIONS)
+            .child(forwarded::with_delay(&message.stanza.clone().with_to(self.jid.jid()), message.time));
+        let notice = self.own_message(Type::None).with_child(&mentions);
+        let router = self.router.clone();
+        tokio::spawn(async move {
+            for account in absent {
+                Box::pin(router.send(notice.clone().with_to(account.jid()))).await;
+            }
+            drop(permit);
+        });
+    }
+
+    /// Removes the forwarded copies of a retracted message from the offline queues of local accounts.
+    pub(super) async fn withdraw_mentions(&self, message: &Message) -> Result<(), StoreError> {
+        for jid in self.mentioned_in(message).iter().filter(|jid| self.router.is_served(jid.domain())) {
+            let Some(account) = self.router.accounts.find(jid).get().await? else { continue };
+            let mut after = message.mark.saved;
+            for _ in 0..QUEUE_PAGES {
+                let page = self.router.store.waiting(account.number, after, QUEUE_PAGE).await?;
+                if let Some(copy) = page.iter().find(|saved| self.is_forwarded_copy(saved, message)) {
+                    self.router.store.acknowledged(account.number, copy.id);
+                    break;
+                }
+                let Some(last) = page.last().filter(|_| page.len() == QUEUE_PAGE) else { break };
+                after = last.id;
+            }
+        }
+        Ok(())
+    }
+
+    fn is_forwarded_copy(&self, saved: &Saved, message: &Message) -> bool {
+        let notice = Stanza::read(&saved.stanza).ok().filter(|notice| notice.from == Some(self.jid.jid()));
+        let copy = notice.and_then(|notice| forwarded::unwrap("mentions", FORWARDED_MENTIONS, &notice));
+        let names_it = |id: Element| {
+            id.attribute("id").and_then(|id| self.router.stanza_ids.decode(self.number(), id))
+                == Some(message.mark.id())
+        };
+        copy.is_some_and(|copy| {
+            copy.payload
+                .children()
+                .any(|child| child.is("stanza-id", ns::STANZA_ID) && names_it(child.element()))
+        })
+    }
+
+    fn mentioned_in(&self, message: &Message) -> BTreeSet<BareJid> {
+        let is_mention = |child: &ChildRef| {
+            child.is("reference", "urn:xmpp:reference:0") || child.is("mention", "urn:xmpp:mentions:0")
+        };
+        let mentions = message.stanza.payload.children().filter(is_mention).take(MENTIONED);
+        mentions.filter_map(|mention| self.mentioned(&mention.element())).collect()
+    }
+
+    /// By a reference (XEP-0372) to an account or a nick, or as XEP-0513 names an account.
+    fn mentioned(&self, mention: &Element) -> Option<BareJid> {
+        let uri = mention.attribute("uri").filter(|_| mention.attribute("type") == Some("mention"));
+        let named = mention.attribute("jid").and_then(|jid| Jid::parse(jid).ok());
+        uri.into_iter().flat_map(xmpp_uri::readings).chain(named).find_map(|jid| self.account_at(&jid))
+    }
+
+    fn account_at(&self, jid: &Jid) -> Option<BareJid> {
+        if jid.bare() == self.jid {
+            let key = nick::key_of(jid);
+            self.reserved.get(&key).cloned().or_else(|| Some(self.occupants.get(&key)?.account()))
+        } else {
+            Some(jid.bare())
+        }
+    }
+}

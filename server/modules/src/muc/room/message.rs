@@ -1,0 +1,217 @@
+//! Messages to all occupants (section 7.4), and the subject (section 8.1). A message is saved, then gets its place in the
+//! log, then is acknowledged (delivery: saved-first, room-order).
+
+use std::sync::Arc;
+
+use meerkat_router::storable::{forbids_storing, is_worth_archiving};
+use meerkat_services::archive::reference::{self, FASTENING};
+use meerkat_storage::{Draft, MessageId};
+use xmpp_core::{ChildRef, Jid, Kind, Stanza, StanzaError, Type, ns};
+
+use super::duplicates::Archived;
+use super::moderate::MODERATION_0;
+use super::{Actor, Origin, Room, Tenure};
+use crate::muc::affiliation::{Affiliation, Role};
+use crate::muc::config::{TEXT_BYTES, within};
+use crate::muc::is_light;
+use crate::muc::log::{self, Mark, Message};
+use crate::muc::wire::{Action, Audience, Entry, Reply, Request};
+
+/// Messages of one commit.
+pub const BATCH: usize = 512;
+
+/// A message that changes nothing but the log.
+pub fn is_plain(request: &Request) -> bool {
+    let (Action::Stanza(stanza) | Action::Command(stanza)) = &request.action else { return false };
+    let Some(room) = stanza.to.as_ref().filter(|to| to.is_bare() && stanza.type_ == Type::Groupchat) else {
+        return false;
+    };
+    !is_retraction(stanza) && (!is_subject(stanza) || is_light(&room.bare()))
+}
+
+/// Includes malformed ones, which `retract` rejects.
+fn is_retraction(stanza: &Stanza) -> bool {
+    stanza.payload.has_ns(ns::RETRACTION) || reference::is_retraction(stanza)
+}
+
+pub fn is_subject(stanza: &Stanza) -> bool {
+    let has = |name| stanza.payload.has(name, ns::CLIENT);
+    (stanza.kind, stanza.type_) == (Kind::Message, Type::Groupchat)
+        && has("subject")
+        && !has("body")
+        && !has("thread")
+}
+
+impl Room {
+    pub(super) async fn say_all(&mut self, batch: Vec<(Origin, Box<Request>)>) {
+        let mut accepted = Vec::with_capacity(batch.len());
+        let mut archived = Archived::default();
+        for (_, request) in &batch {
+            accepted.push(match self.was_said(request, &mut archived).await {
+                Ok(false) => self.accept(&self.actor(request), request).map(Some),
+                other => other.map(|_| None),
+            });
+        }
+        if self.tenure == Tenure::Over {
+            return;
+        }
+        let to_save = accepted.iter().flatten().flatten().filter(|message| self.is_saved(&message.stanza));
+        let drafts = to_save.map(|message| self.draft(message)).collect();
+        let mut ids = self.save(drafts).await.map(Vec::into_iter);
+        let mut unlocks = false;
+        let mut append = |message: Message| -> Result<(), StanzaError> {
+            let id = match (self.is_saved(&message.stanza), &mut ids) {
+                (true, Err(error)) => return Err(error.clone()),
+                (true, Ok(ids)) => ids.next(),
+                (false, _) => self.check_majority().map(|()| None)?,
+            };
+            // Only owners can write to a locked room. A chat state may be sent while the form is still open.
+            unlocks |= self.record.locked_until > 0
+                && (message.stanza.payload.has("body", ns::CLIENT) || is_worth_archiving(&message.stanza));
+            self.append(message, id);
+            Ok(())
+        };
+        let outcomes: Vec<_> =
+            accepted.into_iter().map(|message| message?.map(&mut append).transpose()).collect();
+        for ((origin, _), outcome) in batch.iter().zip(outcomes) {
+            self.answer(*origin, outcome.map(|_| Reply::Done));
+        }
+        if unlocks {
+            Box::pin(self.unlock()).await;
+        }
+    }
+
+    /// One message in a commit of its own.
+    pub(super) async fn say(&mut self, message: Message) -> Result<(), StanzaError> {
+        let drafts = self.is_saved(&message.stanza).then(|| self.draft(&message));
+        let id = self.save(drafts.into_iter().collect()).await?.pop();
+        self.append(message, id);
+        Ok(())
+    }
+
+    /// The stored form of a message, with its sender's current affiliation and role.
+    pub(super) fn draft(&self, message: &Message) -> Draft {
+        let (affiliation, role) = match self.occupant_of(&message.sender) {
+            Some(sender) => (sender.affiliation, sender.role),
+            None => match self.affiliation_of(&message.sender.bare()) {
+                // MUC Light has no roles. MongooseIM derives them from the affiliation.
+                member if member >= Affiliation::Member && is_light(&self.jid) => {
+                    (member, member.default_role(false))
+                }
+                other => (other, Role::None),
+            },
+        };
+        message.draft(self.number(), affiliation, role)
+    }
+
+    pub(super) async fn save(&mut self, drafts: Vec<Draft>) -> Result<Vec<MessageId>, StanzaError> {
+        let Some(fence) = self.fence.filter(|_| !drafts.is_empty()) else { return Ok(Vec::new()) };
+        self.router.store.save_for_room(fence, drafts).await.map_err(|error| self.refusal(error))
+    }
+
+    /// The room's form of a message, if its sender may speak.
+    pub(super) fn accept(&self, actor: &Actor, request: &Request) -> Result<Message, StanzaError> {
+        let (Action::Stanza(stanza) | Action::Command(stanza)) = &request.action else {
+            return Err(StanzaError::bad_request());
+        };
+        self.check_exists(actor)?;
+        let stanza = self.without_forged(stanza);
+        let stanza = match &actor.occupant {
+            _ if is_light(&self.jid) => stanza.with_from(self.light_address(actor)?),
+            None if actor.is_operator => stanza.with_from(self.jid.jid()),
+            _ if actor.role == Role::Visitor => {
+                return Err(StanzaError::forbidden().with_text("visitors need to be given voice"));
+            }
+            _ => actor
+                .inside()
+                .map(|own| stanza.with_from(own.address.clone()).with_child(&own.id_element()))?,
+        };
+        Ok(unplaced(stanza, request))
+    }
+
+    /// Without `to`, and without what only the room may say (XEP-0359 section 5, XEP-0421 section 4).
+    pub(super) fn without_forged(&self, stanza: &Stanza) -> Stanza {
+        let is_room = |jid: &str| Jid::parse(jid).is_ok_and(|jid| jid.domain() == self.jid.domain());
+        let is_forged = |child: &ChildRef| match (child.ns, child.name) {
+            (ns::MUC_USER | ns::OCCUPANT_ID | log::STORED | MODERATION_0, _) => true,
+            (FASTENING, _) => child.element().find("moderated", MODERATION_0).is_some(),
+            (ns::STANZA_ID, "stanza-id") => child.element().attribute("by").is_some_and(is_room),
+            (ns::DELAY, _) => child.element().attribute("from").is_none_or(is_room),
+            (other, _) => other.starts_with(crate::muc::light_service::LIGHT),
+        };
+        let mut kept = Stanza { to: None, ..stanza.clone() };
+        kept.payload.retain(|child| !is_forged(child));
+        kept
+    }
+
+    fn is_saved(&self, stanza: &Stanza) -> bool {
+        self.is_archived() && is_worth_archiving(stanza)
+    }
+
+    /// Gives a message its place, and sends it to the replicas.
+    pub(super) fn append(&mut self, mut message: Message, saved: Option<MessageId>) {
+        self.router.metrics.rooms.messages.add(1);
+        let is_fleeting = |child: ChildRef| {
+            matches!(child.ns, ns::CHAT_STATES | ns::HINTS | ns::OCCUPANT_ID | ns::STANZA_ID)
+                || child.name == "thread"
+        };
+        if saved.is_none() && message.stanza.payload.children().all(is_fleeting) {
+            return self.publish(Entry::Notice(Audience::All, Box::new(message.stanza)));
+        }
+        let last = self.log.newest();
+        message.mark = saved
+            .map_or(Mark { unsaved: (last.unsaved + 1).max(self.router.now() * 1_000), ..last }, Mark::of);
+        // Without an archive reactions and retractions still need an id. With one, each id is to be found there.
+        if saved.is_some() || !self.is_archived() {
+            message.stanza =
+                self.router.with_stanza_id(&message.stanza, &self.jid, self.number(), message.mark.id());
+        }
+        let message = Arc::new(message);
+        self.add_to_history(&message);
+        self.notify_concerned(&message);
+        self.log.push(message.clone());
+        self.publish(Entry::Message(message));
+    }
+
+    pub(super) fn add_to_history(&mut self, message: &Arc<Message>) {
+        let payload = &message.stanza.payload;
+        let is_shown = payload.has("body", ns::CLIENT) || payload.has_ns(ns::RETRACTION);
+        if let Some(history) = self.history.as_mut().filter(|_| is_shown && !forbids_storing(&message.stanza))
+        {
+            history.push(message.clone());
+            history.keep_last(self.record.config.history);
+        }
+    }
+
+    pub(super) async fn change_subject(
+        &mut self,
+        actor: &Actor,
+        stanza: &Stanza,
+        request: &Request,
+    ) -> Result<(), StanzaError> {
+        let live = self.accept(actor, request)?.stanza;
+        if !actor.is_moderator() && !self.record.config.participants_change_subject {
+            return Err(StanzaError::forbidden().with_text("only moderators change the subject"));
+        }
+        within("a subject", stanza.payload.text_of("subject", ns::CLIENT).unwrap_or_default(), TEXT_BYTES)?;
+        let mut kept = Stanza { id: None, ..live.clone() };
+        kept.payload.retain(|child| matches!(child.name, "subject" | "occupant-id"));
+        let kept = kept.with_child(&log::delay(&self.jid, request.time));
+        self.change_record(|record| record.subject = Some(kept)).await?;
+        self.publish(Entry::Notice(Audience::All, Box::new(live)));
+        self.publish_state();
+        self.unlock().await;
+        Ok(())
+    }
+}
+
+/// A message that has no mark yet.
+pub fn unplaced(stanza: Stanza, request: &Request) -> Message {
+    Message {
+        mark: Mark::default(),
+        request: request.id,
+        sender: request.from.jid.clone(),
+        time: request.time,
+        stanza,
+    }
+}

@@ -1,0 +1,380 @@
+//! A room on its owner node: one task that decides one request after the other. This file has its state, and brings each
+//! request to its place. `task.rs` is its life, `homes.rs` its replicas, `stored.rs` its claim and its writes; each other
+//! file is a part of the protocol. Bare section numbers are those of XEP-0045.
+
+mod admin;
+mod avatar;
+mod configure;
+mod corrections;
+mod disco;
+mod duplicates;
+mod hats;
+mod invite;
+mod join;
+mod light;
+mod mentions;
+mod message;
+mod moderate;
+mod presence;
+mod private;
+mod register;
+mod replicas;
+mod retract;
+mod stored;
+mod task;
+mod versions;
+mod voice;
+
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::Arc;
+
+use ahash::{HashMap, HashSet};
+use cluster::{Boot, NodeId};
+use meerkat_base::rate_limit::window::RateLimit;
+use meerkat_config::Config;
+use meerkat_router::Router;
+use meerkat_services::archive::reference::FASTENING;
+use meerkat_storage::{AccountNumber, Fence};
+use meerkat_telemetry::limit::Bound;
+use tokio::time::Instant;
+use xmpp_core::{BareJid, Condition, Element, Jid, Kind, Stanza, StanzaError, Type, forms, ns};
+
+use super::affiliation::{Affiliation, Role};
+use super::config::{TEXT_BYTES, within};
+use super::link::Token;
+use super::log::Log;
+use super::occupant::{Note, Occupant};
+use super::record::{Member, Record};
+use super::wire::{Action, Outcome, Position, Reply, Request};
+use super::{RoomInbox, Rooms, busy, is_light, nick};
+use invite::SentInvitation;
+use replicas::Home;
+pub use stored::Claims;
+pub use task::spawn;
+
+struct Room {
+    rooms: Arc<Rooms>,
+    router: Arc<Router>,
+    jid: BareJid,
+    inbox: Arc<RoomInbox>,
+    tenure: Tenure,
+    /// Of this node when the task began. Under a later one, another node may have had the room meanwhile.
+    boot: Option<Boot>,
+    /// [`Rooms::reloads`] when the task began.
+    reloads: u64,
+    /// `None`: the store has no such room.
+    fence: Option<Fence>,
+    record: Record,
+    members: BTreeMap<BareJid, Member>,
+    /// The holders of reserved nicks, by `nick::key`.
+    reserved: HashMap<String, BareJid>,
+    /// By `nick::key`.
+    occupants: HashMap<String, Arc<Occupant>>,
+    /// The key of each session's occupant.
+    seats: HashMap<Jid, String>,
+    log: Log,
+    /// The messages that joiners are shown. `None`: not read yet.
+    history: Option<Log>,
+    homes: Vec<Home>,
+    /// Nodes that were asked to attach and have not, each with where its new followers are to begin.
+    called: Vec<(NodeId, Option<Position>)>,
+    requests: VecDeque<(Origin, Box<Request>)>,
+    /// Guests whose item in the store is out of date.
+    changed_guests: HashSet<Jid>,
+    /// The newest presence of sessions that changed theirs too often.
+    postponed: HashMap<Jid, Stanza>,
+    /// Voice that was given or taken outlasts a visit (section 5.1).
+    voices: HashMap<BareJid, Role>,
+    /// The nicks and addresses of those who wait for an admin's approval.
+    applicants: VecDeque<(String, BareJid)>,
+    /// The most recent invitations, newest first.
+    invitations: VecDeque<SentInvitation>,
+    /// Sessions whose empty `<photo/>` was set by the server, and therefore is not an opt-out by the client.
+    cleared_avatars: HashSet<Jid>,
+    presence_rate: RateLimit,
+    invitation_rate: RateLimit,
+    /// Since when nobody is in it, if nobody is.
+    emptied: Instant,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Tenure {
+    Unclaimed,
+    Held,
+    /// Another node has the room, or the database may differ from this task's state. Nothing more is decided here.
+    Over,
+}
+
+/// The attachment that a request came by.
+type Origin = (NodeId, Token);
+
+/// The sender of a request, with its rights.
+struct Actor {
+    jid: Jid,
+    affiliation: Affiliation,
+    role: Role,
+    occupant: Option<Arc<Occupant>>,
+    is_operator: bool,
+}
+
+impl Room {
+    /// Any request but for the messages that share a commit.
+    async fn decide(&mut self, request: &Request) -> Outcome {
+        let (from, actor) = (&request.from, self.actor(request));
+        match &request.action {
+            Action::Stanza(stanza) | Action::Command(stanza) if is_light(&self.jid) => {
+                return self.light(&actor, stanza, request).await;
+            }
+            Action::Stanza(stanza) | Action::Command(stanza) => {
+                return self.stanza(&actor, stanza, request).await;
+            }
+            Action::Resume => return self.resume(from),
+            Action::Create => self.create_for_operator(&from.jid.bare()).await?,
+            Action::Forget => self.forget(from.jid.bare(), request).await?,
+            Action::Drop if actor.occupant.is_some() => self.unseat(&from.jid, None, Note::with_code(333)),
+            Action::Shutdown => self.evacuate(Note::with_code(332)),
+            Action::Drop | Action::Wake => {}
+        }
+        Ok(Reply::Done)
+    }
+
+    async fn stanza(&mut self, actor: &Actor, stanza: &Stanza, request: &Request) -> Outcome {
+        let to = stanza.to.as_ref().ok_or_else(StanzaError::bad_request)?;
+        match (stanza.kind, stanza.type_) {
+            (_, Type::Error) => {
+                self.undo_bounced_invitation(actor, stanza).await;
+                self.bounced(actor, stanza);
+            }
+            (Kind::Presence, Type::None) if actor.is_operator => self.change_occupant_avatar(actor, stanza),
+            (Kind::Presence, Type::Unavailable) => self.leave(actor, stanza).await,
+            (Kind::Presence, _)
+                if to.is_bare() && !stanza.payload.has("x", ns::MUC) && actor.occupant.is_some() => {}
+            (Kind::Presence, _) => {
+                let address = nick::address(&self.jid, to.resource().unwrap_or_default())?;
+                self.cleared_avatars.remove(&actor.jid);
+                match (stanza.payload.get("x", ns::MUC), &actor.occupant) {
+                    (_, Some(own)) if own.address != address => {
+                        self.change_nick(&request.from, own, address, stanza)?
+                    }
+                    (Some(x), _) => self.join(&request.from, address, stanza, &x).await?,
+                    (None, Some(_)) => self.update_presence(&request.from.jid, stanza),
+                    (None, None) => return Ok(Reply::NotIn),
+                }
+            }
+            (Kind::Iq, _) if to.is_full() => return self.iq_to_occupant(actor, stanza, to),
+            (Kind::Iq, _) => return self.iq(actor, stanza, request).await,
+            (Kind::Message, _) if actor.is_operator && stanza.payload.has_ns(ns::CONFERENCE) => {
+                self.note_direct_invitation(&actor.jid.bare()).await
+            }
+            (Kind::Message, _) => {
+                self.check_exists(actor)?;
+                match to.is_full() {
+                    true => self.private_message(actor, stanza, to, request).await?,
+                    false => self.message(actor, stanza, request).await?,
+                }
+            }
+        }
+        Ok(Reply::Done)
+    }
+
+    async fn message(
+        &mut self,
+        actor: &Actor,
+        stanza: &Stanza,
+        request: &Request,
+    ) -> Result<(), StanzaError> {
+        let (x, form) = (stanza.payload.get("x", ns::MUC_USER), stanza.payload.get("x", ns::DATA_FORMS));
+        let form = form.as_ref().map(forms::Submitted);
+        match (x, form, form.and_then(|form| form.text("FORM_TYPE")).as_deref()) {
+            _ if message::is_subject(stanza) => self.change_subject(actor, stanza, request).await,
+            _ if stanza.type_ == Type::Groupchat => self.retract(actor, stanza, request).await,
+            (Some(x), ..) if x.elements().next().is_some() => self.mediate(actor, stanza, &x).await,
+            (_, Some(form), Some(voice::FORM_TYPE)) => self.voice(actor, form),
+            (_, Some(form), Some(register::FORM_TYPE)) => self.approve(actor, form).await,
+            _ => {
+                Err(StanzaError::bad_request().with_text("a message to all occupants has the type groupchat"))
+            }
+        }
+    }
+
+    async fn iq(&mut self, actor: &Actor, stanza: &Stanza, request: &Request) -> Outcome {
+        self.check_exists(actor)?;
+        let query = stanza.payload.first().ok_or_else(StanzaError::bad_request)?.element();
+        let done = |()| Reply::Done;
+        match (query.ns(), stanza.type_ == Type::Set) {
+            (ns::DISCO_INFO, false) => self.info(actor, &query).map(Reply::Element),
+            (ns::DISCO_ITEMS, false) => self.items(actor, &query).map(Reply::Element),
+            (ns::MUC_ADMIN, false) => self.list(actor, &query).map(Reply::Element),
+            (ns::MUC_ADMIN, true) => self.administer(actor, &query).await.map(done),
+            (ns::MUC_OWNER, false) => self.config_form(actor).map(Reply::Element),
+            (ns::MUC_OWNER, true) => self.configure(actor, &query).await.map(done),
+            (ns::REGISTER, false) => self.registration(actor).map(Reply::Element),
+            (ns::REGISTER, true) => self.register(actor, &query).await.map(done),
+            (ns::VCARD, false) => self.vcard().await.map(Reply::Element),
+            (ns::VCARD, true) => self.set_vcard(actor, &query).await.map(done),
+            (ns::MODERATION | FASTENING, true) => self.moderate(actor, &query, request).await.map(done),
+            (ns::COMMANDS, true) => self.hat_command(actor, &query).await.map(Reply::Element),
+            (ns::MAM | meerkat_services::archive::MAM_1, _) => self.open_archive(actor),
+            (ns::PING, false) => Ok(Reply::Done),
+            _ => Err(StanzaError::service_unavailable()),
+        }
+    }
+
+    /// XEP-0313 section 5.1.2: who may enter may read. Nobody gives a password here.
+    fn open_archive(&self, actor: &Actor) -> Outcome {
+        if !self.config().modules.mam.enabled {
+            return Err(StanzaError::service_unavailable());
+        }
+        if !self.may_look_inside(actor) {
+            return Err(StanzaError::forbidden().with_text("the archive is for those who may enter the room"));
+        }
+        Ok(Reply::Archive {
+            room: self.number(),
+            sees_real_jids: self.record.config.non_anonymous || actor.is_moderator(),
+        })
+    }
+
+    fn may_look_inside(&self, actor: &Actor) -> bool {
+        let is_open = !self.record.config.members_only && self.record.config.password.is_empty();
+        actor.occupant.is_some()
+            || actor.affiliation >= if is_open { Affiliation::None } else { Affiliation::Member }
+    }
+
+    fn actor(&self, request: &Request) -> Actor {
+        let jid = request.from.jid.clone();
+        let is_operator = matches!(request.action, Action::Command(_));
+        let occupant = self
+            .occupant_of(&jid)
+            .filter(|occupant| occupant.seats().any(|seat| *seat == request.from))
+            .cloned();
+        let (affiliation, role) = match &occupant {
+            _ if is_operator => (Affiliation::Owner, Role::Moderator),
+            Some(occupant) => (occupant.affiliation, occupant.role),
+            None => (self.affiliation_of(&jid.bare()), Role::None),
+        };
+        Actor { jid, affiliation, role, occupant, is_operator }
+    }
+
+    /// Section 9.2: a ban may be a whole domain's, and so may a membership.
+    fn affiliation_of(&self, account: &BareJid) -> Affiliation {
+        let of = |jid: &BareJid| {
+            self.members.get(jid).map(|member| member.affiliation).filter(|found| *found != Affiliation::None)
+        };
+        let of_domain = || {
+            of(&BareJid::new(None, account.domain()).ok()?)
+                .filter(|found| *found <= Affiliation::Member && !is_light(&self.jid))
+        };
+        // A localpart that PRECIS rejects is not normalised, so a ban covers its other spellings. It is never ASCII.
+        let is_banned = || {
+            !account.as_str().is_ascii()
+                && self.with_affiliation(Affiliation::Outcast).any(|(banned, _)| banned.is_alike(account))
+        };
+        of(account)
+            .or_else(|| is_banned().then_some(Affiliation::Outcast))
+            .or_else(of_domain)
+            .unwrap_or(Affiliation::None)
+    }
+
+    fn with_affiliation(&self, affiliation: Affiliation) -> impl Iterator<Item = (&BareJid, &Member)> {
+        self.members.iter().filter(move |(_, member)| member.affiliation == affiliation)
+    }
+
+    fn occupant_of(&self, session: &Jid) -> Option<&Arc<Occupant>> {
+        self.occupants.get(self.seats.get(session)?)
+    }
+
+    fn occupant_named(&self, nick: &str) -> Result<&Arc<Occupant>, StanzaError> {
+        self.occupants
+            .get(&nick::key(nick))
+            .ok_or_else(|| StanzaError::item_not_found().with_text("nobody in the room has that nick"))
+    }
+
+    fn exists(&self) -> bool {
+        self.fence.is_some() && self.record.destroyed.is_none()
+    }
+
+    /// Section 7.2.10: a locked room is there for its owners alone.
+    fn check_exists(&self, actor: &Actor) -> Result<(), StanzaError> {
+        match self.exists() && (self.record.locked_until == 0 || actor.affiliation == Affiliation::Owner) {
+            true => Ok(()),
+            false => Err(StanzaError::item_not_found().with_text(format!("there is no room {}", self.jid))),
+        }
+    }
+
+    /// The store's fence does not cover what is not saved.
+    fn check_majority(&self) -> Result<(), StanzaError> {
+        if self.rooms.is_cut_off() { Err(busy("this node is cut off from the others")) } else { Ok(()) }
+    }
+
+    /// Counts a stanza that the room sends to others for the actor.
+    fn count_invitation(&mut self, actor: &Actor) -> Result<(), StanzaError> {
+        let most = self.config().modules.muc.invitations_per_minute
+            * if actor.affiliation >= Affiliation::Admin { 10 } else { 1 };
+        if actor.is_operator || self.invitation_rate.take(actor.jid.bare_str(), most) {
+            return Ok(());
+        }
+        self.router.metrics.refused(Bound::InvitationsPerMinute);
+        Err(busy(&format!("at most {most} invitations and requests in a minute")))
+    }
+
+    fn number(&self) -> AccountNumber {
+        self.fence.map_or(AccountNumber(0), |fence| fence.room)
+    }
+
+    fn config(&self) -> Arc<Config> {
+        self.rooms.config.load_full()
+    }
+
+    fn is_archived(&self) -> bool {
+        self.record.config.archived && self.router.modules().has_archives
+    }
+
+    /// Whether occupants are warned with status 170 (section 14.3).
+    fn is_logged(&self) -> bool {
+        self.record.config.logged.unwrap_or_else(|| self.is_archived())
+    }
+
+    fn own_message(&self, type_: Type) -> Stanza {
+        Stanza::message(type_).with_from(self.jid.jid())
+    }
+}
+
+impl Actor {
+    fn is_moderator(&self) -> bool {
+        self.role == Role::Moderator || self.affiliation >= Affiliation::Admin
+    }
+
+    fn inside(&self) -> Result<&Arc<Occupant>, StanzaError> {
+        self.occupant
+            .as_ref()
+            .ok_or_else(|| StanzaError::not_acceptable().with_text("this session is not in the room"))
+    }
+
+    fn require(&self, least: Affiliation) -> Result<(), StanzaError> {
+        let refusal = || {
+            StanzaError::new(Condition::Forbidden)
+                .with_text(format!("this takes the affiliation {}", least.as_str()))
+        };
+        if self.affiliation >= least { Ok(()) } else { Err(refusal()) }
+    }
+
+    fn note(&self, reason: Option<String>) -> Note {
+        Note { actor: self.occupant.as_ref().map(|own| own.nick().to_owned()), reason, ..Note::default() }
+    }
+}
+
+/// Matches the local name only, because XML libraries write `xmlns=''` on children that were created without a namespace.
+fn child_named<'a>(parent: &'a Element, name: &str) -> Option<&'a Element> {
+    parent.find(name, parent.ns()).or_else(|| parent.elements().find(|child| child.name() == name))
+}
+
+/// The `<reason/>` in an element.
+fn reason_in(parent: &Element) -> Result<Option<String>, StanzaError> {
+    let reason = child_named(parent, "reason").map(Element::content).filter(|reason| !reason.is_empty());
+    reason.map(|reason| within("a reason", reason, TEXT_BYTES)).transpose()
+}
+
+fn parse_jid(text: &str) -> Result<Jid, StanzaError> {
+    Jid::parse(text.trim())
+        .map_err(|error| StanzaError::jid_malformed().with_text(format!("not an address: {error}")))
+}

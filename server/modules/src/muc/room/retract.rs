@@ -1,0 +1,125 @@
+//! A message is taken back by its author (XEP-0424): a tombstone takes its place and its id.
+
+use std::sync::Arc;
+
+use meerkat_services::archive::reference::Reference;
+use meerkat_storage::archive::{End, Filter};
+use meerkat_storage::{MessageId, RoomWrite};
+use xmpp_core::{Element, Stanza, StanzaError, date, ns};
+
+use super::{Actor, Room};
+use crate::muc::log::Message;
+use crate::muc::store_away;
+use crate::muc::wire::{Entry, Request};
+
+impl Room {
+    pub(super) async fn retract(
+        &mut self,
+        actor: &Actor,
+        stanza: &Stanza,
+        request: &Request,
+    ) -> Result<(), StanzaError> {
+        if self.was_said(request, &mut Default::default()).await? {
+            return Ok(());
+        }
+        let message = self.accept(actor, request)?;
+        let retracted = Element::new("retracted", ns::RETRACTION).attr_opt("id", stanza.id.as_deref());
+        // Siskin sends the form of XEP-0424 version 0.3, which names the origin id.
+        if !stanza.payload.has_ns(ns::RETRACTION)
+            && let Some(Reference::Retraction(id)) = Reference::of(stanza)
+        {
+            if let Some(original) = self.find_own(&actor.jid.bare(), &id).await? {
+                self.bury(original, retracted).await?;
+            }
+            return self.say(message).await;
+        }
+        let asked: Vec<Element> = stanza
+            .payload
+            .children()
+            .filter(|child| child.ns == ns::RETRACTION)
+            .map(|child| child.element())
+            .collect();
+        let retract = match &asked[..] {
+            [one] if one.name() == "retract" && one.elements().all(|inner| inner.ns() != ns::MODERATION) => {
+                one
+            }
+            _ => {
+                return Err(StanzaError::bad_request()
+                    .with_text("a message retracts one message, and only the room moderates"));
+            }
+        };
+        let original = match (self.find_message(retract).await?, retract.attribute("id")) {
+            // Some clients name their own id, as they do in a one-to-one chat.
+            (None, Some(id)) => self.find_own(&actor.jid.bare(), id).await?,
+            (found, _) => found,
+        };
+        if let Some(original) = original {
+            if original.sender.bare() != actor.jid.bare() {
+                return Err(StanzaError::forbidden().with_text("only its author retracts a message"));
+            }
+            self.bury(original, retracted).await?;
+        }
+        self.say(message).await
+    }
+
+    /// The message whose stanza id is the element's `id`.
+    pub(super) async fn find_message(&self, naming: &Element) -> Result<Option<Message>, StanzaError> {
+        match naming.attribute("id").and_then(|id| self.router.stanza_ids.decode(self.number(), id)) {
+            Some(id) => self.message_with_id(id).await,
+            None => Ok(None),
+        }
+    }
+
+    async fn message_with_id(&self, id: MessageId) -> Result<Option<Message>, StanzaError> {
+        let known = self
+            .history
+            .iter()
+            .chain([&self.log])
+            .flat_map(|log| &log.messages)
+            .find(|message| message.mark.id() == id)
+            .cloned();
+        if known.is_some() || id > self.log.newest().saved {
+            return Ok(known.map(Arc::unwrap_or_clone));
+        }
+        let filter = Filter { ids: Some(vec![id]), ..Filter::default() };
+        let saved =
+            self.router.store.archived(self.number(), &filter, End::Oldest, 1).await.map_err(store_away)?;
+        Ok(saved.first().and_then(|saved| Message::read(saved, self.number(), &self.router)))
+    }
+
+    /// Replaces a message with a tombstone, together with its original and all corrections.
+    pub(super) async fn bury(&mut self, message: Message, retracted: Element) -> Result<(), StanzaError> {
+        let retracted = retracted.attr("stamp", date::format_utc(self.router.now()));
+        for version in self.versions_of(message).await? {
+            // An author does not cover a moderator's tombstone, nor anybody a retraction.
+            if version.is_retraction {
+                continue;
+            }
+            if self.record.config.forwards_mentions
+                && let Some(whole) = self.message_with_id(version.emptied.mark.id()).await?
+            {
+                self.withdraw_mentions(&whole).await.map_err(store_away)?;
+            }
+            self.write_tombstone(version.emptied, &retracted).await?;
+        }
+        Ok(())
+    }
+
+    async fn write_tombstone(
+        &mut self,
+        mut message: Message,
+        retracted: &Element,
+    ) -> Result<(), StanzaError> {
+        message.stanza.payload.push(retracted);
+        let id = message.mark.id();
+        let tombstone = self.draft(&message).stanza;
+        if message.mark.unsaved == 0 {
+            self.write(|fence| RoomWrite::Retract { fence, id, tombstone }).await?;
+        }
+        message.stanza = self.router.with_stanza_id(&message.stanza, &self.jid, self.number(), id);
+        let message = Arc::new(message);
+        self.history.iter_mut().chain([&mut self.log]).for_each(|log| log.replace(&message));
+        self.publish(Entry::Retracted(message));
+        Ok(())
+    }
+}

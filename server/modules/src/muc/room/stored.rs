@@ -1,0 +1,280 @@
+//! The room and the store: its claim, and its writes. A change is committed, then applied, then told, then answered.
+
+use std::sync::Arc;
+
+use ahash::HashMap;
+use meerkat_storage::records::{decode, encode};
+use meerkat_storage::rooms::{AFFILIATION, GUEST, ROOM};
+use meerkat_storage::{ClaimedRoom, Fence, ItemChange, RoomWrite, Store, StoreError, Write, Written};
+use meerkat_telemetry::limit::Bound;
+use tokio::sync::{mpsc, oneshot};
+use xmpp_core::{BareJid, Jid, StanzaError};
+
+use super::{Room, Tenure};
+use crate::muc::affiliation::Affiliation;
+use crate::muc::log::{Log, Mark};
+use crate::muc::occupant::Seat;
+use crate::muc::record::{Guest, Member, Record};
+use crate::muc::{busy, nick, store_away};
+
+/// Rooms of one claim.
+const CLAIMED_AT_ONCE: usize = 1_024;
+
+type Claimed = Result<Option<ClaimedRoom>, StoreError>;
+
+/// Each address with its new entry; one without an affiliation or a hat is removed.
+pub type MemberChanges = Vec<(BareJid, Member)>;
+
+/// Gathers the claims of many rooms: a node's death leaves thousands at once.
+pub struct Claims(mpsc::Sender<(BareJid, oneshot::Sender<Claimed>)>);
+
+impl Claims {
+    pub fn start(store: Arc<dyn Store>) -> Claims {
+        let (sender, mut asked) = mpsc::channel::<(BareJid, oneshot::Sender<Claimed>)>(16 * CLAIMED_AT_ONCE);
+        tokio::spawn(async move {
+            let mut batch = Vec::new();
+            while asked.recv_many(&mut batch, CLAIMED_AT_ONCE).await > 0 {
+                let rooms: Vec<BareJid> = batch.iter().map(|(room, _)| room.clone()).collect();
+                let by_room =
+                    |all: Vec<ClaimedRoom>| all.into_iter().map(|room| (room.jid.clone(), room)).collect();
+                let mut claimed: Result<HashMap<_, _>, _> = store.claim_rooms(&rooms).await.map(by_room);
+                for (room, answer) in batch.drain(..) {
+                    let _ = answer
+                        .send(claimed.as_mut().map(|all| all.remove(&room)).map_err(|error| error.clone()));
+                }
+            }
+        });
+        Claims(sender)
+    }
+
+    async fn claim(&self, room: &BareJid) -> Claimed {
+        let (answer, answered) = oneshot::channel();
+        let _ = self.0.send((room.clone(), answer)).await;
+        answered.await.map_err(|_| StoreError::closed())?
+    }
+}
+
+impl Room {
+    pub(super) async fn claim(&mut self) -> Result<(), StoreError> {
+        let claimed = self.rooms.claims.claim(&self.jid).await?;
+        // An account without a record is a user's, of a time when this domain was a served one.
+        if let Some(claimed) =
+            claimed.filter(|claimed| claimed.items.iter().any(|(collection, ..)| collection == ROOM))
+        {
+            let mut guests = Vec::new();
+            for (collection, key, value) in &claimed.items {
+                match (collection.as_str(), Jid::parse(key)) {
+                    (ROOM, _) => self.record = decode(value)?,
+                    (AFFILIATION, Ok(jid)) => self.set_member(jid.bare(), decode(value)?),
+                    (GUEST, Ok(jid)) => guests.push((Seat::new(jid, None), decode::<Guest>(value)?)),
+                    _ => {}
+                }
+            }
+            (self.fence, self.log) = (Some(claimed.fence), Log::behind(Mark::of(claimed.newest)));
+            guests.iter().for_each(|(seat, guest)| {
+                self.restore(seat, &guest.presence, &guest.address, None, guest.role)
+            });
+            self.changed_guests = guests
+                .into_iter()
+                .map(|(seat, _)| seat.jid)
+                .filter(|guest| !self.seats.contains_key(guest))
+                .collect();
+        }
+        self.receive();
+        if self.check_tenure() {
+            self.tenure = Tenure::Held;
+            self.take_over();
+        }
+        Ok(())
+    }
+
+    pub(super) fn check_may_create(&self, creator: &BareJid) -> Result<(), StanzaError> {
+        if self.config().modules.muc.rooms_per_day == 0 || !self.router.is_ours(creator.domain()) {
+            return Err(
+                StanzaError::not_allowed().with_text("there is no such room, and you may not make one here")
+            );
+        }
+        Ok(())
+    }
+
+    fn count_creation(&self, creator: &BareJid) -> Result<(), StanzaError> {
+        let most = self.config().modules.muc.rooms_per_day;
+        if !self.rooms.creations.lock().take(creator, most) {
+            self.router.metrics.refused(Bound::RoomsPerDay);
+            return Err(busy(&format!("an account makes at most {most} rooms in a day")));
+        }
+        Ok(())
+    }
+
+    /// Also replaces a destroyed room. Only a request that passes all checks counts against its creator's daily limit.
+    pub(super) async fn create(
+        &mut self,
+        record: Record,
+        members: MemberChanges,
+        creator: Option<&BareJid>,
+    ) -> Result<(), StanzaError> {
+        self.check_majority()?;
+        self.check_count(&members)?;
+        if !self.jid.is_strict() {
+            return Err(
+                StanzaError::jid_malformed().with_text("the room's name has a character that is not allowed")
+            );
+        }
+        let store = self.router.store.clone();
+        let alike = BareJid::new(self.jid.local().map(nick::key).as_deref(), self.jid.domain());
+        if let Some(alike) = alike.ok().filter(|alike| *alike != self.jid)
+            && store.account(&alike).await.map_err(store_away)?.is_some()
+        {
+            return Err(
+                StanzaError::not_allowed().with_text(format!("the name looks like that of the room {alike}"))
+            );
+        }
+        creator.map_or(Ok(()), |creator| self.count_creation(creator))?;
+        self.remove().await?;
+        let create = RoomWrite::Create {
+            jid: self.jid.clone(),
+            time: self.router.now(),
+            items: items(&record, &members),
+        };
+        let room = match store.write(Write::Room(create)).await {
+            Ok(Written::Account(room)) => room,
+            Err(conflict @ StoreError::Conflict(_)) => {
+                let secrets = store.secrets(&self.jid).await.map_err(store_away)?;
+                return Err(match secrets.is_some_and(|secrets| !secrets.by_hash.is_empty()) {
+                    true => StanzaError::not_allowed().with_text("an account has this address"),
+                    false => self.refusal(conflict),
+                });
+            }
+            Err(error) => return Err(self.refusal(error)),
+            other => return Err(store_away(other)),
+        };
+        (self.fence, self.record, self.history) =
+            (Some(Fence { room, epoch: 0 }), record, Some(Log::default()));
+        members.into_iter().for_each(|(jid, member)| self.set_member(jid, member));
+        self.publish_state();
+        Ok(())
+    }
+
+    /// With its archive. Its occupants are the caller's to tell.
+    pub(super) async fn remove(&mut self) -> Result<(), StanzaError> {
+        if self.fence.is_some() {
+            let jid = self.jid.clone();
+            self.write(|fence| RoomWrite::Remove { fence, jid }).await?;
+            (self.fence, self.record, self.members, self.reserved) = Default::default();
+            (self.log, self.history, self.voices, self.applicants, self.invitations) = Default::default();
+        }
+        Ok(())
+    }
+
+    pub(super) async fn change_record(
+        &mut self,
+        change: impl FnOnce(&mut Record),
+    ) -> Result<(), StanzaError> {
+        let mut record = self.record.clone();
+        change(&mut record);
+        self.commit(record, &[], None).await
+    }
+
+    pub(super) async fn commit(
+        &mut self,
+        record: Record,
+        members: &[(BareJid, Member)],
+        more: Option<ItemChange>,
+    ) -> Result<(), StanzaError> {
+        self.check_count(members)?;
+        let items = items(&record, members).into_iter().chain(more).collect();
+        self.write(|fence| RoomWrite::Change { fence, items }).await?;
+        self.record = record;
+        members.iter().for_each(|(jid, member)| self.set_member(jid.clone(), member.clone()));
+        Ok(())
+    }
+
+    /// The entry of an address as it would be with this affiliation.
+    pub(super) fn member_as(&self, jid: &BareJid, affiliation: Affiliation) -> Member {
+        let known = self.members.get(jid);
+        Member {
+            affiliation,
+            nick: known.and_then(|known| known.nick.clone()).filter(|_| affiliation >= Affiliation::Member),
+            reason: known
+                .filter(|known| known.affiliation == affiliation)
+                .and_then(|known| known.reason.clone()),
+            hats: known.map(|known| known.hats.clone()).unwrap_or_default(),
+            offline: known.and_then(|known| known.offline).filter(|_| affiliation >= Affiliation::Member),
+            changed: known.map_or(0, |known| known.changed),
+            since: known
+                .filter(|known| known.affiliation >= Affiliation::Member)
+                .map_or(self.log.newest().saved, |known| known.since),
+        }
+    }
+
+    /// The next owner node has nobody to report guests. After a failure they are written later.
+    pub(super) async fn store_guests(&mut self) {
+        let item = |jid: &Jid| {
+            let guest = self.occupant_of(jid).and_then(|occupant| {
+                let (_, presence) = occupant.sessions.iter().find(|(seat, _)| seat.jid == *jid)?;
+                Some(Guest {
+                    address: occupant.address.clone(),
+                    role: occupant.role,
+                    presence: presence.clone(),
+                })
+            });
+            ItemChange::new(GUEST, jid.as_str(), guest.as_ref().map(encode))
+        };
+        let items: Vec<_> = self.changed_guests.iter().map(item).collect();
+        if items.is_empty()
+            || !self.exists()
+            || self.write(|fence| RoomWrite::Change { fence, items }).await.is_ok()
+        {
+            self.changed_guests.clear();
+        }
+    }
+
+    pub(super) async fn write(&mut self, write: impl FnOnce(Fence) -> RoomWrite) -> Result<(), StanzaError> {
+        let write = Write::Room(write(self.fence.ok_or_else(StanzaError::item_not_found)?));
+        self.router.store.write(write).await.map(drop).map_err(|error| self.refusal(error))
+    }
+
+    /// After a conflict or an in-doubt commit the store may know more of the room than this task does. The task ends
+    /// without an answer; the next one claims the room, which fences that commit, and gets the request again.
+    pub(super) fn refusal(&mut self, error: StoreError) -> StanzaError {
+        if let StoreError::Conflict(_) | StoreError::InDoubt(_) = &error {
+            tracing::info!(room = %self.jid, reason = error.reason(), "releasing a room: its stored state may have changed");
+            self.tenure = Tenure::Over;
+        }
+        store_away(error)
+    }
+
+    pub(super) fn check_count(&self, changes: &[(BareJid, Member)]) -> Result<(), StanzaError> {
+        let added =
+            changes.iter().filter(|(jid, member)| is_kept(member) && !self.members.contains_key(jid)).count();
+        let most = self.config().modules.muc.affiliations;
+        if added > 0 && self.members.len() + added > most as usize {
+            self.router.metrics.refused(Bound::Affiliations);
+            return Err(
+                StanzaError::not_acceptable().with_text(format!("a room has at most {most} affiliations"))
+            );
+        }
+        Ok(())
+    }
+
+    fn set_member(&mut self, jid: BareJid, member: Member) {
+        if let Some(nick) = self.members.remove(&jid).and_then(|before| before.nick) {
+            self.reserved.remove(&nick::key(&nick));
+        }
+        if is_kept(&member) {
+            self.reserved.extend(member.nick.as_ref().map(|nick| (nick::key(nick), jid.clone())));
+            self.members.insert(jid, member);
+        }
+    }
+}
+
+fn is_kept(member: &Member) -> bool {
+    member.affiliation != Affiliation::None || !member.hats.is_empty()
+}
+
+fn items(record: &Record, members: &[(BareJid, Member)]) -> Vec<ItemChange> {
+    let members = members.iter().map(|(jid, member)| {
+        ItemChange::new(AFFILIATION, jid.as_str(), is_kept(member).then(|| encode(member)))
+    });
+    record.items().into_iter().chain(members).collect()
+}

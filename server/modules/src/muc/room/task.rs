@@ -1,0 +1,212 @@
+//! The life of a room's task.
+//!
+//! ```text
+//!  a replica attaches -> the other nodes are called -> the claim -> snapshots -> requests, one after the other
+//!                                                                                  |
+//!                        no replica is left, the owner node is another, or the fence is passed -> the end
+//! ```
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use meerkat_base::rate_limit::window::RateLimit;
+use meerkat_router::Router;
+use tokio::time::{Instant, sleep, sleep_until};
+use xmpp_core::BareJid;
+
+use super::{Room, Tenure, message};
+use crate::muc::link::{Inbox, RETRY, boot_of};
+use crate::muc::wire::{Entry, PeerMessage, Request};
+use crate::muc::{IDLE, RoomInbox, Rooms, is_light, store_away};
+
+const TIDY_EVERY: Duration = Duration::from_secs(30);
+/// The pause after a claim or a write of guests that failed, and between two postponed presences.
+const SOON: Duration = Duration::from_secs(1);
+/// The pause after a claim that failed while requests wait for it.
+const CLAIM_AGAIN: Duration = Duration::from_millis(200);
+const PRESENCE_WINDOW: Duration = Duration::from_secs(10);
+
+pub fn spawn(rooms: Arc<Rooms>, router: Arc<Router>, jid: BareJid) -> Arc<RoomInbox> {
+    let inbox = Arc::new(Inbox::new());
+    let (record, members, reserved, occupants, seats, log) = Default::default();
+    let (homes, called, requests, changed_guests, postponed, voices, applicants) = Default::default();
+    let room = Room {
+        boot: boot_of(router.node(), &router),
+        reloads: rooms.reloads(),
+        rooms,
+        router,
+        jid,
+        inbox: inbox.clone(),
+        tenure: Tenure::Unclaimed,
+        fence: None,
+        record,
+        members,
+        reserved,
+        occupants,
+        seats,
+        log,
+        history: None,
+        homes,
+        called,
+        requests,
+        changed_guests,
+        postponed,
+        voices,
+        applicants,
+        invitations: Default::default(),
+        cleared_avatars: Default::default(),
+        presence_rate: RateLimit::per(PRESENCE_WINDOW),
+        invitation_rate: RateLimit::per(Duration::from_secs(60)),
+        emptied: Instant::now(),
+    };
+    tokio::spawn(Box::new(room).run());
+    inbox
+}
+
+impl Room {
+    /// Each room that is awake carries this future: all but the wait is boxed.
+    async fn run(mut self: Box<Self>) {
+        self.router.metrics.rooms.rooms.add(1);
+        let mut tidy_due = Instant::now() + TIDY_EVERY;
+        let mut timer = std::pin::pin!(sleep_until(tidy_due));
+        loop {
+            self.receive();
+            if self.tenure == Tenure::Unclaimed {
+                Box::pin(self.claim_or_refuse()).await;
+            }
+            let were_guests_stored = self.changed_guests.is_empty();
+            while self.tenure == Tenure::Held && !self.requests.is_empty() {
+                self.decide_next().await;
+            }
+            if self.tenure == Tenure::Held && tidy_due <= Instant::now() {
+                Box::pin(self.tidy()).await;
+                tidy_due = Instant::now() + TIDY_EVERY;
+            } else if were_guests_stored && !self.changed_guests.is_empty() {
+                Box::pin(self.store_guests()).await;
+            }
+            let is_sent = self.flush();
+            if self.tenure == Tenure::Over || (self.homes.is_empty() && !self.is_abandoned()) {
+                return self.end();
+            }
+            if !self.postponed.is_empty() || !self.changed_guests.is_empty() {
+                tidy_due = tidy_due.min(Instant::now() + SOON);
+            }
+            let due = match self.tenure {
+                _ if !is_sent => Instant::now() + RETRY,
+                Tenure::Unclaimed => Instant::now() + if self.requests.is_empty() { SOON } else { RETRY },
+                _ => tidy_due,
+            };
+            if timer.is_elapsed() || due < timer.deadline() {
+                timer.as_mut().reset(due);
+            }
+            tokio::select! {
+                biased;
+                () = self.inbox.wake.notified() => tokio::task::coop::consume_budget().await,
+                () = &mut timer => {}
+            }
+        }
+    }
+
+    /// A node that hears no leader may be wrong about whose the room is: its requests wait.
+    async fn claim_or_refuse(&mut self) {
+        if !self.router.cluster.hears_leader() {
+            return;
+        }
+        self.called.clear();
+        self.call(&self.router.cluster.nodes(), is_light(&self.jid)).await;
+        if self.check_tenure()
+            && let Err(error) = self.claim().await
+        {
+            tracing::debug!(room = %self.jid, %error, "a room cannot be claimed now");
+            // A request that may have been carried out waits for the database, and so do those of its node that follow it.
+            let mut waiting = Vec::new();
+            for (origin, request) in std::mem::take(&mut self.requests) {
+                if request.may_have_taken_effect() && !waiting.contains(&origin) {
+                    waiting.push(origin);
+                }
+                match waiting.contains(&origin) {
+                    true => self.requests.push_back((origin, request)),
+                    false => self.answer(origin, Err(store_away(()))),
+                }
+            }
+            if !self.requests.is_empty() {
+                self.flush();
+                sleep(CLAIM_AGAIN).await;
+            }
+        }
+    }
+
+    async fn decide_next(&mut self) {
+        if is_light(&self.jid) && self.homes.len() < self.router.cluster.nodes().len() {
+            Box::pin(self.call(&self.router.cluster.nodes(), true)).await;
+        }
+        let plain = self
+            .requests
+            .iter()
+            .take(message::BATCH)
+            .enumerate()
+            .take_while(|(place, (_, request))| {
+                message::is_plain(request) && !self.may_repeat_earlier(*place, request)
+            })
+            .count();
+        if plain > 0 {
+            let batch = self.requests.drain(..plain).collect();
+            Box::pin(self.say_all(batch)).await;
+        } else if let Some((origin, request)) = self.requests.pop_front() {
+            let outcome = Box::pin(self.decide(&request)).await;
+            self.answer(origin, outcome);
+        }
+        // The next request may wait for the store.
+        if self.changed_guests.is_empty() {
+            self.flush();
+        }
+    }
+
+    /// A client's retry must not share a commit with its original, which it could not find in the archive.
+    fn may_repeat_earlier(&self, place: usize, request: &Request) -> bool {
+        let is_of_other_session = |earlier: &Request| {
+            earlier.from != request.from && earlier.from.jid.bare_str() == request.from.jid.bare_str()
+        };
+        request.is_repeated
+            && self.requests.iter().take(place).any(|(_, earlier)| is_of_other_session(earlier))
+    }
+
+    async fn tidy(&mut self) {
+        let now = self.router.now();
+        self.log.trim(if self.is_archived() { 0 } else { self.record.config.history }, now);
+        self.requests.shrink_to_fit();
+        for (session, presence) in std::mem::take(&mut self.postponed) {
+            self.show_presence(&session, &presence);
+        }
+        self.store_guests().await;
+        // Either is tried again in the next round.
+        if self.is_abandoned() && self.emptied.elapsed() >= IDLE && !self.rooms.is_cut_off() {
+            let _ = self.remove().await;
+        } else if (1..now).contains(&self.record.locked_until) {
+            self.unlock().await;
+        }
+    }
+
+    /// Is it to be removed, unless somebody comes back soon?
+    pub(super) fn is_abandoned(&self) -> bool {
+        match &self.record.destroyed {
+            Some(destroyed) => destroyed.until < self.router.now(),
+            None => {
+                self.fence.is_some()
+                    && self.occupants.is_empty()
+                    && (!self.record.config.persistent || self.record.locked_until > 0)
+            }
+        }
+    }
+
+    fn end(&mut self) {
+        self.rooms.owned.lock().remove(&self.jid);
+        self.router.metrics.rooms.rooms.add(-1);
+        self.router.metrics.rooms.occupants.add(-(self.occupants.len() as i64));
+        self.homes.iter_mut().for_each(|home| home.link.push(Entry::Detached));
+        self.flush();
+        for (from, message) in self.inbox.take() {
+            self.rooms.receive(from, &self.jid, PeerMessage::ToOwner(message), &self.router);
+        }
+    }
+}

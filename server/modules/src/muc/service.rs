@@ -1,0 +1,37 @@
+//! The services `conference.DOMAIN` (XEP-0045) and `muclight.DOMAIN`. Their rooms are in `server/modules/src/muc`.
+
+use std::sync::Arc;
+
+use meerkat_config::{Config, MUC_LABEL, MUC_LIGHT_LABEL};
+use meerkat_router::hooks::registry::{Module, RegistryBuilder, Service};
+
+use crate::muc::Rooms;
+
+pub struct Muc {
+    pub config: Arc<Config>,
+    pub rooms: Arc<Rooms>,
+}
+
+impl Module for Muc {
+    fn name(&self) -> &'static str {
+        "muc"
+    }
+
+    /// Also without a service: other nodes may have one, and a removed account is to leave the rooms of earlier days.
+    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
+        host.on_rooms(self.rooms.clone());
+        host.on_account_removal(self.rooms.clone());
+        host.on_session(self.rooms.clone());
+        host.on_avatar(self.rooms.clone());
+        host.on_sent_normal(self.rooms.clone());
+        host.on_remote(self.rooms.clone());
+        let on = &self.config.modules;
+        for (enabled, label, name) in
+            [(on.muc.enabled, MUC_LABEL, "Rooms"), (on.muc_light.enabled, MUC_LIGHT_LABEL, "MUC Light")]
+        {
+            if enabled {
+                host.service(label, Service { name, has_rooms: true, ..Service::default() });
+            }
+        }
+    }
+}

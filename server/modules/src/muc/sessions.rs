@@ -1,0 +1,104 @@
+//! A session's life, as the rooms see it that it follows.
+
+use std::sync::Arc;
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use cluster::{LostSession, SessionId};
+use meerkat_router::Router;
+use meerkat_router::hooks::{Answer, OnAvatar, OnRemote, OnSession};
+use meerkat_router::session::Session;
+use xmpp_core::{BareJid, Stanza};
+
+use super::occupant::Seat;
+use super::replica::{Carried, Event, Replica};
+use super::{Rooms, is_light};
+
+/// A session takes so much about its rooms to its next node. It is put out of those that do not fit.
+const CARRIED_BYTES: usize = 2 << 20;
+
+/// The hash is an item ID that the client chose, and must not inflate presence beyond its limit.
+const AVATAR_HASH_BYTES: usize = 128;
+
+impl OnAvatar for Rooms {
+    fn on_avatar_change(&self, session: &Session, hash: Option<&str>) {
+        let hash = hash.filter(|hash| hash.len() <= AVATAR_HASH_BYTES).unwrap_or_default();
+        self.each_replica(session, |replica| replica.change_avatar(session, hash));
+        self.remote.change_avatar(session, hash);
+    }
+}
+
+impl OnRemote for Rooms {
+    fn on_presence(&self, session: &Session, presence: &Stanza, _: &Router) {
+        self.remote.record(session, presence, self.config.load().modules.muc.rooms_per_session as usize);
+    }
+}
+
+impl OnSession for Rooms {
+    fn on_unavailable(&self, session: &Session, presence: &Stanza) {
+        self.each_replica(session, |replica| replica.leave(session, presence));
+    }
+
+    fn on_resume(&self, session: &Arc<Session>, _: &Arc<Router>) {
+        self.each_replica(session, Replica::hurry);
+    }
+
+    fn on_transfer_out(&self, session: &Session) -> Option<String> {
+        let (mut all, mut room_left) = (Vec::new(), CARRIED_BYTES);
+        self.each_replica(session, |replica| all.extend(replica.carry(session, &mut room_left)));
+        postcard::to_allocvec(&all).ok().filter(|_| !all.is_empty()).map(|bytes| STANDARD.encode(bytes))
+    }
+
+    fn on_transfer_in(&self, session: &Arc<Session>, known: Option<&str>, router: &Arc<Router>) {
+        let all =
+            known.and_then(|text| postcard::from_bytes::<Vec<Carried>>(&STANDARD.decode(text).ok()?).ok());
+        for carried in all.unwrap_or_default() {
+            let room = carried.own.address.bare();
+            self.set_followed(session.id, &room, true);
+            self.replica(&mut self.replicas.lock(), &room, router)
+                .inbox
+                .push(Event::Resume(session.clone(), Box::new(carried)));
+        }
+    }
+
+    fn on_ended<'a>(&'a self, session: &'a Arc<Session>, _: &'a Arc<Router>) -> Answer<'a, ()> {
+        self.each_replica(session, |replica| replica.forget(session));
+        self.remote.forget(session);
+        Answer::Now(())
+    }
+
+    fn on_node_down<'a>(&'a self, _: &'a [LostSession], _: &'a Arc<Router>) -> Answer<'a, ()> {
+        self.cluster_changed.notify_one();
+        Answer::Now(())
+    }
+}
+
+impl Rooms {
+    pub(super) fn set_followed(&self, session: SessionId, room: &BareJid, follows: bool) {
+        let mut all = self.followed.lock();
+        let rooms = all.entry(session).or_default();
+        _ = if follows { rooms.insert(room.clone()) } else { rooms.remove(room) };
+        if rooms.is_empty() {
+            all.remove(&session);
+        }
+    }
+
+    /// How many rooms a session has joined besides this one.
+    pub(super) fn other_rooms_of(&self, seat: &Seat, room: &BareJid) -> usize {
+        let all = self.followed.lock();
+        let rooms = seat.session().and_then(|session| all.get(&session));
+        rooms.into_iter().flatten().filter(|other| *other != room && !is_light(other)).count()
+    }
+
+    fn each_replica(&self, session: &Session, mut act: impl FnMut(&mut Replica)) {
+        let rooms = self.followed.lock().get(&session.id).cloned();
+        for room in rooms.unwrap_or_default() {
+            let Some(handle) = self.replicas.lock().get(&room).cloned() else { continue };
+            let mut replica = handle.state.lock();
+            // The session's arrival may still be in the inbox.
+            replica.read(&handle.inbox);
+            act(&mut replica);
+            handle.inbox.wake.notify_one();
+        }
+    }
+}

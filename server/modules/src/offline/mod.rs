@@ -1,0 +1,94 @@
+//! Messages for those who are away (XEP-0160, with the hints of XEP-0334): names the recipient as the
+//! owner of what may wait. Where messages are saved before they are delivered it is this that saves
+//! them for those who are there, too.
+
+pub mod retrieval;
+
+use std::sync::Arc;
+
+use arc_swap::ArcSwap;
+use cluster::Presence;
+use meerkat_config::Config;
+use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
+use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult, OnReceived, RoutedStanza, Verdict};
+use meerkat_router::quota::OfflineQuota;
+use meerkat_router::storable::is_queued;
+use meerkat_router::{Router, wait};
+use meerkat_storage::AccountNumber;
+use meerkat_telemetry::limit::Bound;
+use xmpp_core::{StanzaError, ns};
+
+use retrieval::FLEXIBLE_OFFLINE;
+
+pub struct Offline {
+    live: Arc<ArcSwap<Config>>,
+    places: Arc<OfflineQuota>,
+}
+
+impl Offline {
+    pub fn new(live: Arc<ArcSwap<Config>>) -> Offline {
+        Offline { live, places: Arc::default() }
+    }
+}
+
+impl Module for Offline {
+    fn name(&self) -> &'static str {
+        "offline"
+    }
+
+    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
+        host.on_received(self.clone());
+        host.feature(ns::OFFLINE, Scope::Both);
+        host.feature(FLEXIBLE_OFFLINE, Scope::Both);
+        host.answer_iq(FLEXIBLE_OFFLINE, Scope::Account, self);
+    }
+}
+
+impl AnswerIq for Offline {
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
+        Answer::later(retrieval::answer(iq, router))
+    }
+}
+
+impl OnReceived for Offline {
+    fn on_received<'a>(
+        &'a self,
+        routed: &'a mut RoutedStanza,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, Verdict> {
+        let Some(recipient) =
+            routed.recipient.as_ref().filter(|recipient| !recipient.is_guest() && is_queued(&routed.stanza))
+        else {
+            return Answer::Now(Verdict::Pass);
+        };
+        let (number, jid) = (recipient.number, recipient.jid.clone());
+        routed.owner(number).role.waits = true;
+        let entries = router.cluster.find(&jid);
+        let addressed = |entry: &cluster::Entry| routed.stanza.to.as_ref().is_some_and(|to| *to == entry.jid);
+        match entries.iter().any(|e| e.presence == Presence::Willing || addressed(e)) {
+            true => Answer::Now(Verdict::Pass),
+            false => Answer::later(self.room(number, routed, router)),
+        }
+    }
+}
+
+impl Offline {
+    /// Section 2: what there is no room for is refused, and its sender knows.
+    async fn room(&self, owner: AccountNumber, routed: &mut RoutedStanza, router: &Router) -> Verdict {
+        let limit = u64::from(self.live.load().limits.offline_messages);
+        match self.places.take(owner, limit, || router.store.count_waiting(owner)).await {
+            Ok(Some(place)) => {
+                routed.reservation = Some(Box::new(place));
+                Verdict::Pass
+            }
+            Ok(None) => {
+                router.metrics.refused(Bound::OfflineMessages);
+                Verdict::Refuse(StanzaError::service_unavailable())
+            }
+            Err(_) => Verdict::Refuse(wait()),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,132 @@
+//! The one place that says who may do what with a node (XEP-0060 sections 4.1 and 4.5).
+
+use meerkat_config::words;
+use xmpp_core::{Condition, StanzaError};
+
+use super::error;
+
+words! {
+    /// Section 4.1.
+    pub enum Affiliation {
+        Owner = "owner",
+        Publisher = "publisher",
+        PublishOnly = "publish-only",
+        Member = "member",
+        None = "none",
+        Outcast = "outcast",
+    }
+}
+
+words! {
+    /// Section 4.5. The last two are for the nodes of accounts.
+    pub enum AccessModel {
+        Open = "open",
+        Authorize = "authorize",
+        Whitelist = "whitelist",
+        Presence = "presence",
+        Roster = "roster",
+    }
+}
+
+words! {
+    /// Those who may publish besides owners and publishers.
+    pub enum PublishModel {
+        Publishers = "publishers",
+        Subscribers = "subscribers",
+        Open = "open",
+    }
+}
+
+/// Somebody's standing with a node. Whoever is blocked by its account is an outcast.
+#[derive(Debug, Clone, Copy)]
+pub struct Rights {
+    pub access: AccessModel,
+    pub publish: PublishModel,
+    pub affiliation: Affiliation,
+    pub sees_presence: bool,
+    pub is_in_groups: bool,
+    pub is_subscribed: bool,
+}
+
+impl Rights {
+    /// Items, events and metadata. The errors are those of section 6.5.9.
+    pub fn check_read(&self) -> Result<(), StanzaError> {
+        let (passes, condition, specific) = match (self.affiliation, self.access) {
+            (Affiliation::Outcast | Affiliation::PublishOnly, _) => return Err(StanzaError::forbidden()),
+            (Affiliation::Owner | Affiliation::Publisher | Affiliation::Member, _)
+            | (_, AccessModel::Open) => return Ok(()),
+            (_, AccessModel::Presence) => {
+                (self.sees_presence, Condition::NotAuthorized, "presence-subscription-required")
+            }
+            (_, AccessModel::Roster) => {
+                (self.sees_presence && self.is_in_groups, Condition::NotAuthorized, "not-in-roster-group")
+            }
+            (_, AccessModel::Authorize) => (self.is_subscribed, Condition::NotAuthorized, "not-subscribed"),
+            (_, AccessModel::Whitelist) => (false, Condition::NotAllowed, "closed-node"),
+        };
+        if passes { Ok(()) } else { Err(error(condition, specific)) }
+    }
+
+    pub fn may_read(&self) -> bool {
+        self.check_read().is_ok()
+    }
+
+    /// Whoever passes this and may not read needs an owner's approval.
+    pub fn check_subscribe(&self) -> Result<(), StanzaError> {
+        Rights { is_subscribed: true, ..*self }.check_read()
+    }
+
+    /// New items, and changes of one's own.
+    pub fn may_publish(&self) -> bool {
+        match (self.affiliation, self.publish) {
+            (Affiliation::Owner | Affiliation::Publisher | Affiliation::PublishOnly, _) => true,
+            (Affiliation::Outcast, _) | (_, PublishModel::Publishers) => false,
+            (_, PublishModel::Subscribers) => self.is_subscribed && self.may_read(),
+            (_, PublishModel::Open) => true,
+        }
+    }
+
+    /// Replace and retract the items of others.
+    pub fn may_moderate(&self) -> bool {
+        matches!(self.affiliation, Affiliation::Owner | Affiliation::Publisher)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The letters of a cell: a stranger, a contact, a contact in an allowed group, a subscriber who is none of these.
+    #[test]
+    fn access_models_by_affiliations() {
+        let table = "
+            reads by      open  authorize  whitelist  presence  roster  publishes by publishers  subscribers  open
+            owner         xcgs  xcgs       xcgs       xcgs      xcgs                 xcgs        xcgs         xcgs
+            publisher     xcgs  xcgs       xcgs       xcgs      xcgs                 xcgs        xcgs         xcgs
+            publish-only  ----  ----       ----       ----      ----                 xcgs        xcgs         xcgs
+            member        xcgs  xcgs       xcgs       xcgs      xcgs                 ----        ---s         xcgs
+            none          xcgs  ---s       ----       -cg-      --g-                 ----        ---s         xcgs
+            outcast       ----  ----       ----       ----      ----                 ----        ----         ----";
+        for line in table.lines().skip(2) {
+            let words: Vec<&str> = line.split_whitespace().collect();
+            let affiliation = words[0].parse().expect("an affiliation");
+            let cell = |access, publish, may: fn(&Rights) -> bool| -> String {
+                let rights = |who| Rights {
+                    access,
+                    publish,
+                    affiliation,
+                    sees_presence: "cg".contains(who),
+                    is_in_groups: who == 'g',
+                    is_subscribed: who == 's',
+                };
+                "xcgs".chars().map(|who| if may(&rights(who)) { who } else { '-' }).collect()
+            };
+            let reads =
+                AccessModel::ALL.iter().map(|access| cell(*access, PublishModel::Open, Rights::may_read));
+            let publishes = PublishModel::ALL
+                .iter()
+                .map(|publish| cell(AccessModel::Open, *publish, Rights::may_publish));
+            assert_eq!(reads.chain(publishes).collect::<Vec<_>>(), words[1..], "{affiliation}");
+        }
+    }
+}

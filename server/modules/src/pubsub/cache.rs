@@ -1,0 +1,186 @@
+//! The memory of a server. Nodes and subscribers are checked by their versions; last items are forgotten with each event of
+//! their account, since every server hears of all.
+
+use std::collections::BTreeMap;
+use std::hash::Hash;
+use std::sync::Arc;
+use std::time::Duration;
+
+use ahash::{HashMap, RandomState};
+use lru::LruCache;
+use meerkat_router::Router;
+use meerkat_storage::StoreError;
+use meerkat_storage::pubsub::{PubsubItem, SMALL_ITEM_BYTES};
+use parking_lot::Mutex;
+use tokio::time::Instant;
+use xmpp_core::{BareJid, Jid};
+
+use super::events::Notice;
+use super::node::{Node, SUBSCRIBED};
+
+/// Last items live no longer where other servers write, so that a lost event mends itself.
+const LIFETIME: Duration = Duration::from_secs(60);
+/// Last items in one read for several accounts.
+const ROWS: usize = 4_096;
+/// Events are counted apart for so many parts of all addresses.
+const PARTS: u64 = 4_096;
+
+/// By the names of their nodes.
+pub type LastItems = Arc<BTreeMap<String, LastItem>>;
+type Subscribers = Arc<[Jid]>;
+
+pub struct LastItem {
+    pub node: Node,
+    pub item: PubsubItem,
+    /// `None`: it is large, and is read for whoever asks for it.
+    pub notice: Option<Notice>,
+}
+
+#[derive(Default)]
+pub struct Cache {
+    nodes: Mutex<Weighed<(BareJid, String), Node, { 32 << 20 }>>,
+    /// By a node's number, with its `audience`.
+    subscribers: Mutex<Weighed<u64, (u64, Subscribers), { 64 << 20 }>>,
+    last: Mutex<LastByAccount>,
+}
+
+#[derive(Default)]
+struct LastByAccount {
+    items: Weighed<BareJid, (LastItems, Instant), { 64 << 20 }>,
+    /// A read that began before an event is not kept behind it.
+    events: u64,
+    last_event: HashMap<u64, u64>,
+    cleared: u64,
+}
+
+/// The least recently used go beyond so many bytes.
+struct Weighed<K, V, const BYTES: usize> {
+    entries: LruCache<K, (V, usize), RandomState>,
+    bytes: usize,
+}
+
+impl Cache {
+    pub fn node(&self, service: &BareJid, name: &str) -> Option<Node> {
+        self.nodes.lock().get(&(service.clone(), name.to_owned()))
+    }
+
+    pub fn put_node(&self, node: &Node) {
+        self.nodes.lock().put((node.at.service.clone(), node.at.name.clone()), node.clone(), node.weight());
+    }
+
+    /// Those who are sent events.
+    pub async fn subscribers(&self, node: &Node, router: &Router) -> Result<Subscribers, StoreError> {
+        if node.counters.subscribers == 0 {
+            return Ok(Arc::default());
+        }
+        if let Some((_, known)) = self
+            .subscribers
+            .lock()
+            .get(&node.at.number)
+            .filter(|(audience, _)| *audience >= node.counters.audience)
+        {
+            return Ok(known);
+        }
+        let all = router.store.pubsub().subscriptions(node.at.number, None).await?;
+        let all: Subscribers =
+            all.into_iter().filter(|(_, state)| state == SUBSCRIBED).map(|(jid, _)| jid).collect();
+        let bytes = all.iter().map(|jid| jid.as_str().len() + 64).sum();
+        self.subscribers.lock().put(node.at.number, (node.counters.audience, all.clone()), bytes);
+        Ok(all)
+    }
+
+    /// True: they are young enough to be sent.
+    pub fn last_items(&self, account: &BareJid, router: &Router) -> Option<(LastItems, bool)> {
+        let (items, read) = self.last.lock().items.get(account)?;
+        Some((items, read.elapsed() < LIFETIME || !router.store.is_shared() && router.is_alone()))
+    }
+
+    /// Of the first of these accounts, as many as one read holds, and at least one.
+    pub async fn read_last_items(
+        &self,
+        mut accounts: &[BareJid],
+        router: &Router,
+    ) -> Result<Vec<LastItems>, StoreError> {
+        let began = self.last.lock().events;
+        let rows = loop {
+            let limit = if accounts.len() > 1 { ROWS } else { usize::MAX };
+            let rows = router.store.pubsub().last_items(accounts, limit).await?;
+            if rows.len() < limit {
+                break rows;
+            }
+            accounts = &accounts[..accounts.len() / 2];
+        };
+        let mut found: HashMap<BareJid, (BTreeMap<_, _>, usize)> = HashMap::default();
+        for (node, item) in rows {
+            let node = Node::parse(node)?;
+            let notice = (item.bytes <= SMALL_ITEM_BYTES).then(|| Notice::of_stored(&node, &item));
+            let (items, bytes) = found.entry(node.at.service.clone()).or_default();
+            *bytes += 2 * (node.weight() + item.payload.len());
+            items.insert(node.at.name.clone(), LastItem { node, item, notice });
+        }
+        let mut last = self.last.lock();
+        let remember = |account: &BareJid| {
+            let (items, bytes) =
+                found.remove(account).map(|(items, bytes)| (Arc::new(items), bytes)).unwrap_or_default();
+            if last.cleared <= began && last.last_event.get(&last.part_of(account)) <= Some(&began) {
+                last.items.put(account.clone(), (items.clone(), Instant::now()), bytes);
+            }
+            items
+        };
+        Ok(accounts.iter().map(remember).collect())
+    }
+
+    pub fn forget_last_items(&self, account: &BareJid) {
+        let last = &mut *self.last.lock();
+        last.events += 1;
+        last.last_event.insert(last.part_of(account), last.events);
+        last.items.remove(account);
+    }
+
+    pub fn clear(&self) {
+        *self.nodes.lock() = Weighed::default();
+        *self.subscribers.lock() = Weighed::default();
+        self.forget_all_last_items();
+    }
+
+    pub fn forget_all_last_items(&self) {
+        let last = &mut *self.last.lock();
+        last.events += 1;
+        (last.cleared, last.items) = (last.events, Weighed::default());
+    }
+}
+
+impl LastByAccount {
+    fn part_of(&self, account: &BareJid) -> u64 {
+        self.last_event.hasher().hash_one(account) % PARTS
+    }
+}
+
+impl<K: Hash + Eq, V, const BYTES: usize> Default for Weighed<K, V, BYTES> {
+    fn default() -> Self {
+        Weighed { entries: LruCache::unbounded_with_hasher(RandomState::new()), bytes: 0 }
+    }
+}
+
+impl<K: Hash + Eq, V: Clone, const BYTES: usize> Weighed<K, V, BYTES> {
+    const ENTRY_BYTES: usize = 192;
+
+    fn get(&mut self, key: &K) -> Option<V> {
+        self.entries.get(key).map(|(value, _)| value.clone())
+    }
+
+    fn put(&mut self, key: K, value: V, bytes: usize) {
+        self.bytes += bytes + Self::ENTRY_BYTES;
+        self.bytes -=
+            self.entries.put(key, (value, bytes + Self::ENTRY_BYTES)).map_or(0, |(_, replaced)| replaced);
+        while self.bytes > BYTES
+            && let Some((_, (_, evicted))) = self.entries.pop_lru()
+        {
+            self.bytes -= evicted;
+        }
+    }
+
+    fn remove(&mut self, key: &K) {
+        self.bytes -= self.entries.pop(key).map_or(0, |(_, bytes)| bytes);
+    }
+}

@@ -1,0 +1,300 @@
+//! A node's configuration (XEP-0060 section 16.4.4): its fields, their defaults by the node's name, and its form.
+
+use std::collections::BTreeMap;
+
+use meerkat_config::Pubsub as Limits;
+use meerkat_config::words;
+use meerkat_config::words::Word;
+use serde::{Deserialize, Serialize};
+use xmpp_core::forms::{self, Submitted};
+use xmpp_core::{Condition, Element, Jid, StanzaError, ns};
+
+use super::access::{AccessModel, PublishModel};
+use super::{error, unsupported};
+
+const FORM_TYPE: &str = "http://jabber.org/protocol/pubsub#node_config";
+const VALUE_BYTES: usize = 4_096;
+const MAX: &str = "max";
+pub const NEVER: &str = "never";
+pub const ON_PRESENCE: &str = "on_sub_and_presence";
+
+words! {
+    /// The names behind `pubsub#`.
+    pub enum Field {
+        Title = "title",
+        Description = "description",
+        Type = "type",
+        Language = "language",
+        Contact = "contact",
+        AccessModel = "access_model",
+        RosterGroups = "roster_groups_allowed",
+        PublishModel = "publish_model",
+        Subscribe = "subscribe",
+        PersistItems = "persist_items",
+        MaxItems = "max_items",
+        ItemExpire = "item_expire",
+        MaxPayloadSize = "max_payload_size",
+        SendLast = "send_last_published_item",
+        DeliverNotifications = "deliver_notifications",
+        DeliverPayloads = "deliver_payloads",
+        NotificationType = "notification_type",
+        ItemReply = "itemreply",
+        NotifyConfig = "notify_config",
+        NotifyDelete = "notify_delete",
+        NotifyRetract = "notify_retract",
+        NotifySub = "notify_sub",
+    }
+}
+
+/// Registered fields that are not built, with the values that ask for nothing. An empty one always does.
+const NOT_BUILT: [(&str, &[&str]); 12] = [
+    ("node_type", &["leaf"]),
+    ("collection", &[]),
+    ("children", &[]),
+    ("children_max", &["0", MAX]),
+    ("children_association_policy", &["all", "owners"]),
+    ("children_association_whitelist", &[]),
+    ("body_xslt", &[]),
+    ("dataform_xslt", &[]),
+    ("publish_node_full", &["retract-oldest"]),
+    ("purge_offline", &["0", "false"]),
+    ("tempsub", &["0", "false"]),
+    // No event is kept for whoever is away.
+    ("presence_based_delivery", &["0", "false", "1", "true"]),
+];
+
+enum Syntax {
+    Text,
+    Texts,
+    Jids,
+    Boolean,
+    /// Above 0, or `max`.
+    Number,
+    Choice(&'static [&'static str]),
+}
+
+/// The values that differ from [`Field::about`], each in its one form, a line for each of several. Keys of a later release
+/// are kept.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct NodeConfig {
+    fields: BTreeMap<String, String>,
+    pub creator: Option<String>,
+    pub created: u64,
+    /// The node is deleted, and this URI is its successor's.
+    pub moved: Option<String>,
+}
+
+impl Field {
+    /// Syntax, default and label. Stored nodes rely on these defaults.
+    fn about(self) -> (Syntax, &'static str, &'static str) {
+        use Syntax::*;
+        match self {
+            Field::Title => (Text, "", "Title"),
+            Field::Description => (Text, "", "Description"),
+            Field::Type => (Text, "", "Kind of payloads"),
+            Field::Language => (Text, "", "Language"),
+            Field::Contact => (Jids, "", "Whom to ask"),
+            Field::AccessModel => (Choice(AccessModel::WORDS), "presence", "Who may read"),
+            Field::RosterGroups => (Texts, "", "Roster groups that may read"),
+            Field::PublishModel => (Choice(PublishModel::WORDS), "publishers", "Who may publish"),
+            Field::Subscribe => (Boolean, "1", "Allow subscriptions"),
+            Field::PersistItems => (Boolean, "1", "Keep items"),
+            Field::MaxItems => (Number, "1", "Most items"),
+            Field::ItemExpire => (Number, MAX, "Seconds until an item expires"),
+            Field::MaxPayloadSize => (Number, MAX, "Most bytes of a payload"),
+            Field::SendLast => {
+                (Choice(&[NEVER, "on_sub", ON_PRESENCE]), ON_PRESENCE, "When to send the last item")
+            }
+            Field::DeliverNotifications => (Boolean, "1", "Send events"),
+            Field::DeliverPayloads => (Boolean, "1", "Send payloads with events"),
+            Field::NotificationType => {
+                (Choice(&["headline", "normal"]), "headline", "Message type of events")
+            }
+            Field::ItemReply => (Choice(&["owner", "publisher", "none"]), "owner", "Whom an item names"),
+            Field::NotifyConfig => (Boolean, "0", "Tell changes of the configuration"),
+            Field::NotifyDelete => (Boolean, "1", "Tell the node's deletion"),
+            Field::NotifyRetract => (Boolean, "0", "Tell retractions"),
+            Field::NotifySub => (Boolean, "0", "Tell owners of subscriptions"),
+        }
+    }
+
+    fn normalize(self, mut values: Vec<String>, limits: &Limits) -> Option<String> {
+        let (text, syntax) = (values.join("\n"), self.about().0);
+        values.retain(|value| !value.is_empty());
+        match syntax {
+            _ if text.len() > VALUE_BYTES => None,
+            Syntax::Text => Some(text),
+            Syntax::Jids if values.iter().any(|value| Jid::parse(value).is_err()) => None,
+            Syntax::Texts | Syntax::Jids => {
+                values.sort();
+                values.dedup();
+                Some(values.join("\n"))
+            }
+            Syntax::Boolean => forms::parse_boolean(&text).map(|is_set| u8::from(is_set).to_string()),
+            Syntax::Choice(words) => words.contains(&text.trim()).then(|| text.trim().to_owned()),
+            Syntax::Number => {
+                let bound = match self {
+                    Field::MaxItems => limits.items_per_node,
+                    Field::MaxPayloadSize => limits.item_bytes,
+                    _ => u32::MAX,
+                };
+                let number = match text.trim() {
+                    "" | MAX | "-1" => u64::MAX,
+                    "0" if self == Field::ItemExpire => u64::MAX,
+                    digits => digits.parse().ok().filter(|number| *number > 0)?,
+                };
+                Some(if number >= bound.into() { MAX.to_owned() } else { number.to_string() })
+            }
+        }
+    }
+}
+
+impl NodeConfig {
+    /// Clients that name no options get what their protocol needs: nobody loses bookmarks to a node of one item, or shows
+    /// them to contacts.
+    pub fn default_for(name: &str, is_personal: bool) -> NodeConfig {
+        use Field::*;
+        let open = (AccessModel, "open");
+        let private = (AccessModel, "whitelist");
+        let never = (SendLast, NEVER);
+        let all = (MaxItems, MAX);
+        let retractions = (NotifyRetract, "1");
+        let publishers = (ItemReply, "publisher");
+        let values: &[(Field, &str)] = match name {
+            _ if name.starts_with("urn:xmpp:microblog:0:comments/") => {
+                &[open, (PublishModel, "open"), all, never, retractions, publishers]
+            }
+            _ if !is_personal => &[open, all, (SendLast, "on_sub"), retractions, publishers],
+            _ if name.starts_with("eu.siacs.conversations.axolotl.bundles:") => &[open, never],
+            "eu.siacs.conversations.axolotl.devicelist" | "urn:xmpp:omemo:2:devices" | ns::VCARD4_NODE => {
+                &[open]
+            }
+            "urn:xmpp:omemo:2:bundles" => &[open, all, never],
+            ns::AVATAR_DATA => &[never],
+            ns::BOOKMARKS | ns::DISPLAYED | "urn:xmpp:contacts" => &[private, all, never, retractions],
+            ns::BOOKMARKS_LEGACY | "storage:rosternotes" | "urn:xmpp:openpgp:0:secret-key" => &[private],
+            "urn:xmpp:microblog:0" | "urn:xmpp:pubsub:subscription" => &[all, never, retractions],
+            _ => &[],
+        };
+        values.iter().fold(NodeConfig::default(), |config, (field, value)| config.with(*field, value))
+    }
+
+    pub fn with(mut self, field: Field, value: &str) -> NodeConfig {
+        match value == field.about().1 {
+            true => self.fields.remove(field.as_str()),
+            false => self.fields.insert(field.to_string(), value.to_owned()),
+        };
+        self
+    }
+
+    pub fn text(&self, field: Field) -> &str {
+        self.fields.get(field.as_str()).map_or(field.about().1, String::as_str)
+    }
+
+    pub fn is_set(&self, field: Field) -> bool {
+        self.text(field) == "1"
+    }
+
+    /// `max` is the largest number.
+    pub fn number(&self, field: Field) -> u64 {
+        self.text(field).parse().unwrap_or(u64::MAX)
+    }
+
+    pub fn first_difference(&self, other: &NodeConfig) -> Option<Field> {
+        Field::ALL.iter().copied().find(|field| self.text(*field) != other.text(*field))
+    }
+
+    /// With the form inside this element over it. An unknown field is refused: it may have been meant to hide the node.
+    pub fn with_form(
+        mut self,
+        parent: Option<&Element>,
+        is_personal: bool,
+        limits: &Limits,
+    ) -> Result<NodeConfig, StanzaError> {
+        let form = parent.and_then(Submitted::within).map(Submitted::normalized).transpose()?;
+        let fields = form.iter().flat_map(Element::elements);
+        for (var, element) in fields
+            .filter_map(|field| Some((field.attribute("var").filter(|var| *var != "FORM_TYPE")?, field)))
+        {
+            let name = var.strip_prefix("pubsub#").unwrap_or_default();
+            let values: Vec<_> =
+                element.elements().filter(|value| value.name() == "value").map(Element::content).collect();
+            let refusal = |why| StanzaError::not_acceptable().with_text(format!("{var:.100} {why}"));
+            let Ok(field) = name.parse::<Field>() else {
+                let (_, taken) = NOT_BUILT
+                    .iter()
+                    .find(|(known, _)| *known == name)
+                    .ok_or_else(|| refusal("is no option of a node"))?;
+                match values.iter().all(|value| value.is_empty() || taken.contains(&value.trim())) {
+                    true => continue,
+                    false if matches!(name, "node_type" | "collection" | "children") => {
+                        return Err(unsupported("collections"));
+                    }
+                    false => return Err(refusal("is not supported")),
+                }
+            };
+            self = match (field, field.normalize(values, limits)) {
+                (Field::AccessModel, model)
+                    if model.as_deref().is_none_or(|model| !access_models(is_personal).contains(&model)) =>
+                {
+                    let text = format!("{var} is one of {}", access_models(is_personal).join(", "));
+                    return Err(error(Condition::NotAcceptable, "unsupported-access-model").with_text(text));
+                }
+                (_, value) => self.with(field, &value.ok_or_else(|| refusal("cannot have this value"))?),
+            };
+        }
+        Ok(self)
+    }
+
+    /// `groups` are those of the account's roster. A node of the service has none.
+    pub fn form(&self, groups: Option<&[String]>, limits: &Limits) -> Element {
+        let fields = Field::ALL.iter().filter_map(|field| {
+            let shown = self.field(*field);
+            Some(match (field, field.about().0) {
+                (Field::RosterGroups, _) => shown.children(groups?.iter().map(forms::option)),
+                (Field::AccessModel, _) => {
+                    shown.children(access_models(groups.is_some()).iter().map(forms::option))
+                }
+                // The registry has no `max` for it.
+                (Field::MaxPayloadSize, _) => forms::text_field(
+                    "pubsub#max_payload_size",
+                    field.about().2,
+                    self.number(*field).min(limits.item_bytes.into()),
+                ),
+                (_, Syntax::Choice(words)) => shown.children(words.iter().map(forms::option)),
+                _ => shown,
+            })
+        });
+        // Smack sets no field that the form lacks.
+        let leaf = forms::field("list-single", "pubsub#node_type", "Type")
+            .child(forms::value("leaf"))
+            .child(forms::option("leaf"));
+        forms::form("form", FORM_TYPE).children(fields).child(leaf)
+    }
+
+    /// For readers, who are not to learn the names of roster groups.
+    pub fn public_form(&self) -> Element {
+        let fields =
+            Field::ALL.iter().filter(|field| !matches!(field, Field::RosterGroups | Field::MaxPayloadSize));
+        forms::form("result", FORM_TYPE).children(fields.map(|field| self.field(*field)))
+    }
+
+    pub fn field(&self, field: Field) -> Element {
+        let ((syntax, _, label), text) = (field.about(), self.text(field));
+        let (type_, values) = match syntax {
+            Syntax::Text if field == Field::Language => ("list-single", vec![text]),
+            Syntax::Text | Syntax::Number => ("text-single", vec![text]),
+            Syntax::Boolean => ("boolean", vec![text]),
+            Syntax::Choice(_) => ("list-single", vec![text]),
+            Syntax::Texts => ("list-multi", text.lines().collect()),
+            Syntax::Jids => ("jid-multi", text.lines().collect()),
+        };
+        forms::field(type_, &format!("pubsub#{field}"), label)
+            .children(values.iter().filter(|value| !value.is_empty()).map(forms::value))
+    }
+}
+
+fn access_models(is_personal: bool) -> &'static [&'static str] {
+    if is_personal { AccessModel::WORDS } else { &AccessModel::WORDS[..3] }
+}

@@ -1,0 +1,248 @@
+//! Items that a listener is given by a read: the last ones when it comes (XEP-0163 section 4.3.3), and those that it missed.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use meerkat_base::time::Millis;
+use meerkat_router::Router;
+use meerkat_router::account_cache::AccountInfo;
+use meerkat_router::hooks::ClientFeatures;
+use meerkat_storage::StoreError;
+use meerkat_storage::pubsub::{ItemFilter, NodeFilter, NodeRef};
+use serde::{Deserialize, Serialize};
+use xmpp_core::{BareJid, ns};
+
+use super::event::Notice;
+use super::listener::{Listener, Recipient};
+use crate::pubsub::access::{AccessModel, Rights};
+use crate::pubsub::cache::{LastItem, LastItems};
+use crate::pubsub::config::{Field, NEVER, ON_PRESENCE};
+use crate::pubsub::node::{Node, Nodes, SUBSCRIBED};
+use crate::pubsub::{Pubsub, Request};
+
+/// Of one reading, and of one node in it. The client fetches the rest.
+const BYTES: u64 = 16 << 20;
+const NODE_BYTES: u64 = 4 << 20;
+const ACCOUNTS_AT_ONCE: usize = 1_000;
+
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub enum Owed {
+    /// Of the nodes of these names, its own and its contacts'.
+    LastItems(BTreeSet<String>),
+    /// Of an account that shows it its presence from now on.
+    LastItemsOf(BareJid),
+    /// Of a node that it has subscribed to, or was admitted to.
+    LastItem(NodeRef),
+    Since(Millis),
+    /// Clients fetch their bookmarks right after the bind, when nobody knows yet what they ask for.
+    OwnSince(Millis),
+}
+
+pub struct Reading<'a> {
+    listener: &'a Listener,
+    names: BTreeSet<String>,
+    pubsub: &'a Arc<Pubsub>,
+    router: &'a Arc<Router>,
+    notices: Vec<Notice>,
+    bytes: u64,
+}
+
+type Done = Result<(), StoreError>;
+
+/// The nodes that a client asks for.
+pub fn notified(info: &ClientFeatures) -> impl Iterator<Item = &str> {
+    info.features().filter_map(|feature| feature.strip_suffix("+notify"))
+}
+
+impl<'a> Reading<'a> {
+    pub fn new(
+        listener: &'a Listener,
+        info: Option<&ClientFeatures>,
+        pubsub: &'a Arc<Pubsub>,
+        router: &'a Arc<Router>,
+    ) -> Reading<'a> {
+        let names = info.into_iter().flat_map(notified).map(str::to_owned).collect();
+        Reading { listener, names, pubsub, router, notices: Vec::new(), bytes: 0 }
+    }
+
+    pub async fn all(mut self, owed: &[Owed]) -> Result<Vec<Notice>, StoreError> {
+        for owed in owed {
+            match owed {
+                Owed::LastItems(names) => {
+                    self.own_views(names).await?;
+                    self.last_items(&self.accounts().await?, names).await?
+                }
+                Owed::LastItemsOf(account) => {
+                    self.last_items(std::slice::from_ref(account), &self.names.clone()).await?
+                }
+                Owed::LastItem(at) => {
+                    if let Some(node) = Node::find(&*self.router.store, &at.service, &at.name).await?
+                        && node.config.text(Field::SendLast) != NEVER
+                    {
+                        self.items(&node, 0, 1).await?;
+                    }
+                }
+                Owed::Since(time) => {
+                    self.since(*time, &self.accounts().await?, self.listener.session().is_some()).await?
+                }
+                Owed::OwnSince(time)
+                    if self.pubsub.order.has_event_since(&self.listener.jid.bare(), *time) =>
+                {
+                    self.since(*time, &[self.listener.jid.bare()], false).await?
+                }
+                Owed::OwnSince(_) => {}
+            }
+        }
+        Ok(self.notices)
+    }
+
+    async fn account(&self, jid: &BareJid) -> Result<Option<Arc<AccountInfo>>, StoreError> {
+        if self.router.is_served(jid.domain()) {
+            self.router.accounts.find(jid).get().await
+        } else {
+            Ok(None)
+        }
+    }
+
+    /// Those of this server whose presence it sees.
+    async fn accounts(&self) -> Result<Vec<BareJid>, StoreError> {
+        if let Recipient::ContactOf(account) = &self.listener.recipient {
+            return Ok(vec![account.clone()]);
+        }
+        let Some(own) = self.account(&self.listener.jid.bare()).await? else { return Ok(Vec::new()) };
+        let seen =
+            own.contacts().iter().filter(|contact| contact.subscription.to()).map(|contact| &contact.jid);
+        let seen = seen.filter(|jid| **jid != own.jid && self.router.is_served(jid.domain()));
+        Ok([&own.jid].into_iter().chain(seen).cloned().collect())
+    }
+
+    async fn own_views(&mut self, names: &BTreeSet<String>) -> Done {
+        let Some(own) = self.account(&self.listener.jid.bare()).await? else { return Ok(()) };
+        let request = Request::new(self.pubsub, own.jid.clone(), Some(own), self.router);
+        for name in [ns::AVATAR_METADATA, ns::BOOKMARKS_LEGACY] {
+            if names.contains(name) {
+                // Else it is converted when it is met next.
+                let _ = request.convert(name).await;
+            }
+        }
+        if names.contains(ns::BOOKMARKS_LEGACY)
+            && let Some(node) = Node::find(&*self.router.store, &request.service, ns::BOOKMARKS).await?
+        {
+            let (view, item) = request.bookmarks_item(&node).await?;
+            self.push(Notice::of_stored(&view, &item));
+        }
+        request.tell().await;
+        Ok(())
+    }
+
+    /// One read for the last items that are not remembered, and one for what their accounts say of the listener.
+    async fn last_items(&mut self, accounts: &[BareJid], names: &BTreeSet<String>) -> Done {
+        let cache = &self.pubsub.cache;
+        let mut known = Vec::new();
+        let mut missing = Vec::new();
+        for account in accounts {
+            match cache.last_items(account, self.router) {
+                Some((items, true)) => known.push(items),
+                _ => missing.push(account.clone()),
+            }
+        }
+        loop {
+            if !missing.is_empty() {
+                let read = cache
+                    .read_last_items(&missing[..missing.len().min(ACCOUNTS_AT_ONCE)], self.router)
+                    .await?;
+                missing.drain(..read.len());
+                known.extend(read);
+            }
+            self.choose(&std::mem::take(&mut known), names).await?;
+            if missing.is_empty() {
+                return Ok(());
+            }
+        }
+    }
+
+    async fn choose(&mut self, all: &[LastItems], names: &BTreeSet<String>) -> Done {
+        let (viewer, now) = (self.listener.jid.bare(), self.router.now());
+        let is_sent = |LastItem { node, item, .. }: &&LastItem| {
+            node.config.text(Field::SendLast) == ON_PRESENCE
+                && node.config.is_set(Field::DeliverNotifications)
+                && item.published >= node.items(now).since
+        };
+        let wanted: Vec<&LastItem> = all
+            .iter()
+            .flat_map(|items| names.iter().filter_map(|name| items.get(name)))
+            .filter(is_sent)
+            .collect();
+        let mut hidden: Vec<BareJid> = wanted
+            .iter()
+            .map(|last| last.node.at.service.clone())
+            .filter(|account| *account != viewer)
+            .collect();
+        hidden.dedup();
+        if !hidden.is_empty() {
+            hidden = self.router.store.pubsub().hidden_from(&hidden, &self.listener.jid).await?;
+        }
+        for LastItem { node, notice, .. } in wanted {
+            let rights =
+                Rights { affiliation: node.affiliation_of(&viewer), sees_presence: true, ..node.stranger() };
+            match notice {
+                _ if hidden.contains(&node.at.service) => {}
+                Some(notice) if rights.may_read() => self.push(notice.clone()),
+                _ if rights.may_read() || rights.access != AccessModel::Whitelist => {
+                    self.items(node, 0, 1).await?
+                }
+                _ => {}
+            }
+        }
+        Ok(())
+    }
+
+    async fn since(&mut self, time: Millis, accounts: &[BareJid], with_subscriptions: bool) -> Done {
+        let viewer = self.listener.jid.bare();
+        let mut nodes = Nodes::of(&*self.router.store, NodeFilter::PublishedFor(time, accounts, &viewer));
+        while let Some(node) = nodes.next().await? {
+            if with_subscriptions || accounts.contains(&node.at.service) {
+                self.items(&node, time, ItemFilter::END).await?;
+            }
+            if node.at.service == viewer
+                && node.at.name == ns::BOOKMARKS
+                && self.names.contains(ns::BOOKMARKS_LEGACY)
+            {
+                self.own_views(&[ns::BOOKMARKS_LEGACY.to_owned()].into()).await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// The newest of a node, if the listener is in its audience.
+    async fn items(&mut self, node: &Node, since: Millis, limit: u64) -> Done {
+        if self.bytes > BYTES || !node.config.is_set(Field::DeliverNotifications) {
+            return Ok(());
+        }
+        let jid = &self.listener.jid;
+        let store = &*self.router.store;
+        let owner = self.account(&node.at.service).await?;
+        let own = store.pubsub().subscriptions(node.at.number, Some(&jid.bare())).await?;
+        let is_available = self.listener.session().is_none_or(|session| session.is_available());
+        let is_subscribed = own.iter().any(|(subscriber, state)| {
+            state == SUBSCRIBED && (subscriber == jid || subscriber.is_bare() && is_available)
+        });
+        let rights = node.gate(owner.as_deref(), store).await?.rights_of(jid, is_subscribed);
+        if rights.may_read() && (is_subscribed || rights.sees_presence && self.names.contains(&node.at.name))
+        {
+            let living = node.items(self.router.now());
+            let filter = ItemFilter { since: since.max(living.since), newest: true, limit, ..living };
+            node.read_items(filter, NODE_BYTES, store)
+                .await?
+                .0
+                .iter()
+                .for_each(|item| self.push(Notice::of_stored(node, item)));
+        }
+        Ok(())
+    }
+
+    fn push(&mut self, notice: Notice) {
+        self.bytes += u64::from(notice.delivery.bytes);
+        self.notices.extend((self.bytes <= BYTES).then_some(notice));
+    }
+}

@@ -1,0 +1,267 @@
+//! A session of this server, or a contact's resource on another, as the recipient of events. Nobody waits for it, and no
+//! event ends a session (delivery: item-catch-up).
+//!
+//! ```text
+//!       it takes no more, or is owed a read          the queue has grown by QUEUE_BYTES
+//! live ------------------------------------> queue ------------------------------------> owed all since then
+//!      <------------------------------------       <------------------------------------
+//!               the queue is empty                        the queue is empty: a read
+//! ```
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+use std::time::Duration;
+
+use ahash::HashMap;
+use meerkat_base::time::Millis;
+use meerkat_router::Router;
+use meerkat_router::hooks::ClientFeatures;
+use meerkat_router::session::Session;
+use parking_lot::Mutex;
+use xmpp_core::{BareJid, Jid};
+
+use super::catch_up::{Owed, Reading};
+use super::event::Notice;
+use super::order::Stamp;
+use crate::pubsub::Pubsub;
+use crate::pubsub::views::Shown;
+
+const QUEUE_BYTES: usize = 1 << 20;
+/// Reads that may be owed, and items that may be ahead of their events.
+const ENTRIES: usize = 4_096;
+/// No event is under way for longer.
+const UNDER_WAY: Millis = 600_000;
+/// An item is committed so long after its time, and clocks differ.
+pub const MARGIN: Millis = 5_000;
+const SHORTEST_PAUSE: Duration = Duration::from_millis(5);
+const LONGEST_PAUSE: Duration = Duration::from_secs(1);
+
+pub struct Listener {
+    pub jid: Jid,
+    pub recipient: Recipient,
+    pub state: Mutex<ListenerState>,
+}
+
+pub enum Recipient {
+    Session(Arc<Session>),
+    /// A remote resource that shows this account its presence.
+    ContactOf(BareJid),
+}
+
+#[derive(Default)]
+pub struct ListenerState {
+    /// Its client's capabilities, while it is available.
+    pub info: Option<Arc<ClientFeatures>>,
+    /// It had its last items on another server, and no event since then.
+    pub resumed_since: Option<Millis>,
+    pub shown: Shown,
+    /// There for as long as its task runs.
+    pub backlog: Option<Box<Backlog>>,
+    /// Items that it has from a read, and whose events are still to come.
+    ahead: HashMap<u64, Stamp>,
+}
+
+#[derive(Default)]
+pub struct Backlog {
+    pub owed: Vec<Owed>,
+    /// The reads that filled the queue, or are under way.
+    pub paying: Vec<Owed>,
+    /// The time of the oldest event that has been in the queue, and of the oldest that found no room there.
+    pub queued_since: Option<Millis>,
+    pub missed_since: Option<Millis>,
+    queue: VecDeque<Notice>,
+    growth: usize,
+}
+
+enum Step {
+    Read(Vec<Owed>, Option<Arc<ClientFeatures>>),
+    Wait { has_moved: bool },
+    End,
+}
+
+impl Listener {
+    pub fn new(jid: Jid, recipient: Recipient) -> Arc<Listener> {
+        Arc::new(Listener { jid, recipient, state: Mutex::default() })
+    }
+
+    pub fn session(&self) -> Option<&Arc<Session>> {
+        if let Recipient::Session(session) = &self.recipient { Some(session) } else { None }
+    }
+
+    /// Only if its client has the feature. Gives the number of notices that are for it.
+    pub fn give(
+        self: &Arc<Self>,
+        notices: &[Notice],
+        feature: Option<&str>,
+        pubsub: &Arc<Pubsub>,
+        router: &Arc<Router>,
+    ) -> usize {
+        let state = &mut *self.state.lock();
+        if feature.is_some_and(|feature| !state.info.as_ref().is_some_and(|info| info.has(feature))) {
+            return 0;
+        }
+        for notice in notices {
+            if covers(&state.ahead, notice)
+                || state.backlog.is_none() && self.offer(notice, &mut state.shown, router)
+            {
+                continue;
+            }
+            let backlog = self.backlog(state, pubsub, router);
+            let has_room = backlog.growth <= QUEUE_BYTES && backlog.missed_since.is_none();
+            let since = if has_room { &mut backlog.queued_since } else { &mut backlog.missed_since };
+            *since = Some(since.unwrap_or(Millis::MAX).min(notice.delivery.time));
+            if has_room {
+                backlog.growth += notice.delivery.bytes as usize;
+                backlog.queue.push_back(notice.clone());
+            }
+        }
+        notices.len()
+    }
+
+    pub fn owe(self: &Arc<Self>, owed: Owed, pubsub: &Arc<Pubsub>, router: &Arc<Router>) {
+        self.backlog(&mut self.state.lock(), pubsub, router).owe(owed);
+    }
+
+    pub fn backlog<'a>(
+        self: &Arc<Self>,
+        state: &'a mut ListenerState,
+        pubsub: &Arc<Pubsub>,
+        router: &Arc<Router>,
+    ) -> &'a mut Backlog {
+        state.backlog.get_or_insert_with(|| {
+            tokio::spawn(self.clone().serve(pubsub.clone(), router.clone()));
+            Box::default()
+        })
+    }
+
+    async fn serve(self: Arc<Self>, pubsub: Arc<Pubsub>, router: Arc<Router>) {
+        let mut pause = SHORTEST_PAUSE;
+        loop {
+            match self.next_step(&router) {
+                Step::End => return,
+                Step::Read(owed, info) => self.pay(&owed, info, &pubsub, &router).await,
+                Step::Wait { has_moved } => {
+                    pause = if has_moved { SHORTEST_PAUSE } else { LONGEST_PAUSE.min(pause * 2) };
+                    tokio::time::sleep(pause).await;
+                }
+            }
+        }
+    }
+
+    fn next_step(self: &Arc<Self>, router: &Router) -> Step {
+        let state = &mut *self.state.lock();
+        let Some(backlog) = state.backlog.as_mut().filter(|_| !self.is_gone()) else { return Step::End };
+        // The first read comes before any event: it finds those out that are older than what another server gave.
+        if backlog.owed.is_empty() || !backlog.paying.is_empty() {
+            let taken = backlog
+                .queue
+                .iter()
+                .take_while(|notice| self.offer(notice, &mut state.shown, router))
+                .count();
+            backlog.growth = backlog.growth.saturating_sub(
+                backlog.queue.drain(..taken).map(|notice| notice.delivery.bytes as usize).sum(),
+            );
+            if !backlog.queue.is_empty() {
+                return Step::Wait { has_moved: taken > 0 };
+            }
+            backlog.growth = 0;
+            backlog.owed.extend(backlog.missed_since.take().map(Owed::Since));
+        }
+        backlog.paying = std::mem::take(&mut backlog.owed);
+        if backlog.paying.is_empty() {
+            state.backlog = None;
+            return Step::End;
+        }
+        Step::Read(backlog.paying.clone(), state.info.clone())
+    }
+
+    /// A remote one is gone when only its task has it.
+    fn is_gone(self: &Arc<Self>) -> bool {
+        self.session().map_or(Arc::strong_count(self) == 1, |session| session.ended().is_some())
+    }
+
+    /// Waits for a store that is away.
+    async fn pay(
+        self: &Arc<Self>,
+        owed: &[Owed],
+        info: Option<Arc<ClientFeatures>>,
+        pubsub: &Arc<Pubsub>,
+        router: &Arc<Router>,
+    ) {
+        while !self.is_gone() {
+            let turn = pubsub.listeners.readers.acquire().await;
+            match Box::pin(Reading::new(self, info.as_deref(), pubsub, router).all(owed)).await {
+                Ok(read) => return self.merge(read, pubsub, router.now()),
+                Err(error) => {
+                    tracing::debug!(jid = %self.jid, %error, "items for a client cannot be read now")
+                }
+            }
+            drop(turn);
+            tokio::time::sleep(LONGEST_PAUSE).await;
+        }
+    }
+
+    /// Of an item that was read and also came as an event meanwhile, the newer stays.
+    fn merge(&self, read: Vec<Notice>, pubsub: &Pubsub, now: Millis) {
+        let is_ahead = |notice: &Notice| {
+            notice.delivery.time + UNDER_WAY > now && !pubsub.order.has_heard(notice.key, notice.stamp)
+        };
+        let read: Vec<_> = read.into_iter().map(|notice| (is_ahead(&notice), notice)).collect();
+        let state = &mut *self.state.lock();
+        let Some(backlog) = &mut state.backlog else { return };
+        let mut known: HashMap<u64, Stamp> =
+            backlog.queue.iter().map(|notice| (notice.key.subject, notice.stamp)).collect();
+        let (mut fresh, mut stamps) = (Vec::new(), HashMap::default());
+        for (is_ahead, notice) in read {
+            // The same item may be owed once more, and an older one never.
+            if covers(&known, &notice) || state.ahead.get(&notice.key.subject) > Some(&notice.stamp) {
+                continue;
+            }
+            let entry = (notice.key.subject, notice.stamp);
+            state.ahead.extend((is_ahead && state.ahead.len() < ENTRIES).then_some(entry));
+            known.extend([entry]);
+            stamps.extend([entry]);
+            fresh.push(notice);
+        }
+        backlog.queue.retain(|notice| !covers(&stamps, notice));
+        backlog.queue.extend(fresh);
+        // Each node's items come in their order.
+        backlog.queue.make_contiguous().sort_by_key(|notice| notice.stamp);
+    }
+
+    /// False: it has no room now.
+    fn offer(&self, notice: &Notice, shown: &mut Shown, router: &Router) -> bool {
+        let message = &notice.delivery.stanza;
+        let session = match &self.recipient {
+            Recipient::Session(session) => session,
+            Recipient::ContactOf(account) if router.is_route_stalled(account.domain(), self.jid.domain()) => {
+                return false;
+            }
+            Recipient::ContactOf(_) => {
+                router.notify_remote(message.clone().with_to(self.jid.clone()));
+                return true;
+            }
+        };
+        if session.denies(message) {
+            return true;
+        }
+        let is_taken = session.offer(std::slice::from_ref(&notice.delivery)) == 1;
+        if is_taken && notice.is_bookmark_list {
+            shown.note_bookmark_event(message);
+        }
+        is_taken
+    }
+}
+
+impl Backlog {
+    pub fn owe(&mut self, owed: Owed) {
+        if self.owed.len() < ENTRIES && !self.owed.contains(&owed) {
+            self.owed.push(owed);
+        }
+    }
+}
+
+fn covers(stamps: &HashMap<u64, Stamp>, notice: &Notice) -> bool {
+    !stamps.is_empty()
+        && stamps.get(&notice.key.subject).max(stamps.get(&notice.key.node)) >= Some(&notice.stamp)
+}

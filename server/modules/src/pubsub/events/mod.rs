@@ -1,0 +1,176 @@
+//! An event's way: once to every server, with those who may have it, and there to the sessions that ask for it.
+//!
+//! It goes also where the session table shows nobody: that may be behind, and a client that has just read its last items
+//! would miss the next one.
+
+mod catch_up;
+mod event;
+mod gaps;
+mod listener;
+mod order;
+mod sessions;
+
+use std::borrow::Cow;
+use std::sync::Arc;
+
+use ahash::HashSet;
+use cluster::NodeId;
+use meerkat_base::time::Millis;
+use meerkat_router::Router;
+use meerkat_router::account_cache::AccountInfo;
+use meerkat_storage::StoreError;
+use serde::{Deserialize, Serialize};
+use xmpp_core::{BareJid, Jid, ns};
+
+use super::Pubsub;
+use super::node::Node;
+pub use catch_up::Owed;
+pub use event::{Event, Notice};
+pub use gaps::{Gaps, close_gaps};
+pub use order::Order;
+pub use sessions::Listeners;
+
+/// Of more subscribers another server is named only those who have a session there.
+const NAMED_SUBSCRIBERS: usize = 1_000;
+
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub struct Audience {
+    /// Their clients get it if they ask for the node (XEP-0163 section 4.2).
+    pub contacts: Vec<BareJid>,
+    pub subscribers: Vec<Jid>,
+    /// Single resources that the account blocks.
+    pub except: Vec<Jid>,
+}
+
+#[derive(Serialize, Deserialize)]
+pub enum PeerMessage {
+    /// The last items of an account are old.
+    Forget(BareJid),
+    /// An address is to be given something of a service.
+    Owe(Jid, BareJid, Owed),
+    /// Events since then were lost.
+    CatchUp(Millis),
+    /// A remote resource has gone for an account, or the sender serves it now.
+    Unlisten(Jid, BareJid),
+}
+
+#[derive(Serialize, Deserialize)]
+enum Wire<'a> {
+    Event(Cow<'a, Event>, Cow<'a, Audience>),
+    Other(PeerMessage),
+}
+
+impl Pubsub {
+    pub(super) async fn audience(
+        &self,
+        node: &Node,
+        owner: Option<&AccountInfo>,
+        router: &Router,
+    ) -> Result<Audience, StoreError> {
+        let gate = node.gate(owner, &*router.store).await?;
+        let subscribers = self.cache.subscribers(node, router).await?;
+        let subscribers =
+            subscribers.iter().filter(|jid| gate.rights_of(jid, true).may_read()).cloned().collect();
+        let Some(owner) = owner else { return Ok(Audience { subscribers, ..Audience::default() }) };
+        let contacts =
+            owner.contacts().iter().filter(|contact| contact.subscription.from()).map(|contact| &contact.jid);
+        let contacts =
+            contacts.filter(|jid| **jid != owner.jid && gate.rights(&jid.jid(), true, false).may_read());
+        let except = owner.blocked.iter().filter(|jid| jid.is_full() && owner.blocks(jid)).cloned().collect();
+        Ok(Audience { contacts: contacts.chain([&owner.jid]).cloned().collect(), subscribers, except })
+    }
+
+    pub(super) fn announce(self: &Arc<Self>, event: &Event, audience: &Audience, router: &Arc<Router>) {
+        for server in other_servers(router) {
+            let mut audience = Cow::Borrowed(audience);
+            if audience.subscribers.len() > NAMED_SUBSCRIBERS {
+                audience.to_mut().subscribers.retain(|jid| router.nodes_of(&jid.bare()).contains(&server));
+            }
+            if !send(server, &Wire::Event(Cow::Borrowed(event), audience), router) {
+                self.gaps.open(server, event.time);
+            }
+        }
+        self.deliver(event, audience, true, router);
+    }
+
+    /// To all servers, this one too.
+    pub(super) fn broadcast(self: &Arc<Self>, message: PeerMessage, router: &Arc<Router>) {
+        let message = Wire::Other(message);
+        for server in other_servers(router).into_iter().filter(|server| !send(*server, &message, router)) {
+            self.gaps.open(server, router.now());
+        }
+        self.handle(message, router);
+    }
+
+    pub(super) fn receive(self: &Arc<Self>, bytes: &[u8], router: &Arc<Router>) {
+        match postcard::from_bytes(bytes) {
+            Ok(message) => self.handle(message, router),
+            Err(error) => tracing::warn!(%error, "a peer message of PubSub cannot be read"),
+        }
+    }
+
+    fn handle(self: &Arc<Self>, message: Wire, router: &Arc<Router>) {
+        match message {
+            Wire::Event(event, audience) => self.deliver(&event, &audience, false, router),
+            Wire::Other(PeerMessage::Forget(account)) => self.cache.forget_last_items(&account),
+            Wire::Other(PeerMessage::CatchUp(since)) => self.gaps.open(router.node(), since),
+            Wire::Other(PeerMessage::Unlisten(jid, account)) => self.listeners.remove_remote(&jid, &account),
+            Wire::Other(PeerMessage::Owe(jid, service, owed)) => {
+                let mut listeners = Vec::new();
+                match owed {
+                    Owed::LastItem(_) if router.is_served(jid.domain()) => {
+                        listeners = self.listeners.of_subscriber(&jid, router)
+                    }
+                    _ => self
+                        .listeners
+                        .each_of(&[jid.bare()], &service, |listener| listeners.push(listener.clone())),
+                }
+                listeners.iter().for_each(|listener| listener.owe(owed.clone(), self, router));
+            }
+        }
+    }
+
+    /// One server, the origin, tells subscribers on other servers and components.
+    fn deliver(self: &Arc<Self>, event: &Event, audience: &Audience, is_origin: bool, router: &Arc<Router>) {
+        self.cache.forget_last_items(&event.service);
+        // Order is decided under the lock under which mailboxes are filled (delivery: item-order).
+        let mut order = self.order.lock(&event.service);
+        let notices = order.admit(event, router.now());
+        let (mut told, mut count) = (HashSet::default(), 0);
+        for jid in &audience.subscribers {
+            if router.is_served(jid.domain()) {
+                for listener in self.listeners.of_subscriber(jid, router) {
+                    if !audience.except.contains(&listener.jid) && told.insert(listener.jid.clone()) {
+                        count += listener.give(&notices, None, self, router);
+                    }
+                }
+            } else if told.insert(jid.clone()) && is_origin {
+                notices.iter().for_each(|notice| {
+                    router.notify_remote(notice.delivery.stanza.clone().with_to(jid.clone()))
+                });
+                count += notices.len();
+            }
+        }
+        let feature = format!("{}+notify", event.name);
+        self.listeners.each_of(&audience.contacts, &event.service, |listener| {
+            let is_told =
+                !told.is_empty() && (told.contains(&listener.jid) || told.contains(&listener.jid.to_bare()));
+            if !is_told && !audience.except.contains(&listener.jid) {
+                count += listener.give(&notices, Some(&feature), self, router);
+            }
+        });
+        drop(order);
+        router.metrics.pubsub.events.add(count as u64);
+        if event.name == ns::AVATAR_METADATA && !router.sessions_of(&event.service).is_empty() {
+            tokio::spawn(self.clone().show_new_avatar(event.service.clone(), router.clone()));
+        }
+    }
+}
+
+fn other_servers(router: &Router) -> Vec<NodeId> {
+    router.cluster.nodes().iter().copied().filter(|server| *server != router.node()).collect()
+}
+
+fn send(server: NodeId, message: &Wire, router: &Router) -> bool {
+    postcard::to_allocvec(message).is_ok_and(|bytes| router.send_to_pubsub(server, bytes.into()))
+}

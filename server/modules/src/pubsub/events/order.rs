@@ -1,0 +1,147 @@
+//! The newest word that this server has passed on about each item. Events of several servers overtake each other: one that
+//! comes twice, or behind a newer one of its item, is dropped (delivery: item-order). Two items may change places.
+
+use std::hash::Hash;
+use std::sync::LazyLock;
+
+use ahash::{HashMap, RandomState};
+use meerkat_base::time::Millis;
+use parking_lot::{Mutex, MutexGuard};
+use xmpp_core::BareJid;
+
+use super::event::{Event, Notice, Subject};
+
+const SHARDS: usize = 16;
+/// A shard remembers so many entries at least, and twice as many at most.
+const ENTRIES: usize = 28_000;
+
+/// A node's number and a sequence. A node that is made again begins its sequences anew, under a higher number.
+pub type Stamp = (u64, u64);
+
+/// Hashes, which hold on this server alone.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub struct Key {
+    service: u64,
+    /// That of [`Subject::AllItems`].
+    pub node: u64,
+    pub subject: u64,
+}
+
+#[derive(Default)]
+pub struct Order([Mutex<Heard>; SHARDS]);
+
+#[derive(Default)]
+pub struct Heard {
+    young: HashMap<u64, Stamp>,
+    old: HashMap<u64, Stamp>,
+}
+
+impl Key {
+    pub fn new(service: &BareJid, name: &str, subject: &Subject) -> Key {
+        let service = hash(service);
+        Key {
+            service,
+            node: hash((service, name, &Subject::AllItems)),
+            subject: hash((service, name, subject)),
+        }
+    }
+
+    /// That of the node's newest change, whatever its subject.
+    pub fn newest(self) -> u64 {
+        !self.node
+    }
+}
+
+impl Order {
+    pub fn lock(&self, service: &BareJid) -> MutexGuard<'_, Heard> {
+        self.0[hash(service) as usize % SHARDS].lock()
+    }
+
+    pub fn clear(&self) {
+        self.0.iter().for_each(|shard| *shard.lock() = Heard::default());
+    }
+
+    pub fn has_heard(&self, key: Key, stamp: Stamp) -> bool {
+        self.0[key.service as usize % SHARDS].lock().has(key, stamp)
+    }
+
+    pub fn has_event_since(&self, service: &BareJid, time: Millis) -> bool {
+        self.lock(service).get(hash(service)) >= Some((0, time))
+    }
+}
+
+impl Heard {
+    /// The notices of those changes that are news.
+    pub fn admit(&mut self, event: &Event, now: Millis) -> Vec<Notice> {
+        let mut notices = Vec::new();
+        for change in &event.changes {
+            let key = Key::new(&event.service, &event.name, &change.subject);
+            // A late purge would take a newer item away.
+            let is_overtaken = self.get(key.newest()) > Some(change.stamp);
+            if self.has(key, change.stamp) || is_overtaken && change.subject == Subject::AllItems {
+                continue;
+            }
+            if self.young.len() >= ENTRIES {
+                self.old = std::mem::take(&mut self.young);
+            }
+            self.young.extend([(key.subject, change.stamp), (key.service, (0, now))]);
+            self.young.extend(
+                (!is_overtaken && change.subject != Subject::Configuration)
+                    .then_some((key.newest(), change.stamp)),
+            );
+            notices.extend(
+                change
+                    .message
+                    .clone()
+                    .map(|message| Notice::new(key, change.stamp, &event.name, message, event.time)),
+            );
+        }
+        notices
+    }
+
+    fn has(&self, key: Key, stamp: Stamp) -> bool {
+        self.get(key.subject).max(self.get(key.node)) >= Some(stamp)
+    }
+
+    fn get(&self, key: u64) -> Option<Stamp> {
+        self.young.get(&key).or_else(|| self.old.get(&key)).copied()
+    }
+}
+
+fn hash(value: impl Hash) -> u64 {
+    static HASHER: LazyLock<RandomState> = LazyLock::new(RandomState::new);
+    HASHER.hash_one(value)
+}
+
+#[cfg(test)]
+mod tests {
+    use xmpp_core::{Stanza, Type};
+
+    use super::super::event::Change;
+    use super::*;
+
+    #[test]
+    fn the_last_word_on_an_item_is_its_newest() {
+        let mut heard = Heard::default();
+        let item = |id: &str| Subject::Item(id.into());
+        for (subject, stamp, is_told, why) in [
+            (item("a"), (1, 4), true, "the first"),
+            (item("a"), (1, 4), false, "twice"),
+            (item("a"), (1, 2), false, "older"),
+            (item("b"), (1, 3), true, "another item"),
+            (Subject::AllItems, (1, 1), false, "a purge behind a newer item"),
+            (Subject::AllItems, (1, 9), true, "a purge"),
+            (item("c"), (1, 8), false, "purged"),
+            (item("a"), (2, 2), true, "the node was made again"),
+        ] {
+            let changes = vec![Change { subject, stamp, message: Some(Stanza::message(Type::Headline)) }];
+            let event = Event {
+                service: BareJid::parse("juliet@localhost").expect("an address"),
+                name: "node".into(),
+                time: 0,
+                changes,
+            };
+            assert_eq!(heard.admit(&event, 0).len(), usize::from(is_told), "{why}");
+        }
+    }
+}

@@ -1,0 +1,230 @@
+//! The listeners of this server as they come, move and go. A session that asks for nothing has none.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use ahash::{HashMap, RandomState};
+use lru::LruCache;
+use meerkat_base::time::Millis;
+use meerkat_router::Router;
+use meerkat_router::hooks::ClientFeatures;
+use meerkat_router::session::Session;
+use parking_lot::RwLock;
+use serde::{Deserialize, Serialize};
+use smallvec::SmallVec;
+use tokio::sync::Semaphore;
+use xmpp_core::{BareJid, Jid, Type};
+
+use super::PeerMessage;
+use super::catch_up::{Owed, notified};
+use super::listener::{Listener, MARGIN, Recipient};
+use crate::pubsub::Pubsub;
+use crate::pubsub::views::Shown;
+
+/// Listeners that read from the store at one time.
+const READERS: usize = 8;
+/// Pairs of an account and a remote contact, and resources of one. Those heard of last stay.
+const REMOTE_CONTACTS: usize = 131_072;
+const REMOTE_RESOURCES: usize = 16;
+
+type Resources = SmallVec<[Arc<Listener>; 2]>;
+
+pub struct Listeners {
+    by_account: RwLock<HashMap<BareJid, Resources>>,
+    /// By account and contact. The server at which a resource's presence came in last has it.
+    remote: RwLock<LruCache<(BareJid, BareJid), Resources, RandomState>>,
+    pub readers: Semaphore,
+}
+
+/// A session takes this to its next server.
+#[derive(Default, Serialize, Deserialize)]
+struct Carried {
+    had_last_items: bool,
+    missed_since: Option<Millis>,
+    shown: Shown,
+}
+
+impl Default for Listeners {
+    fn default() -> Listeners {
+        let remote = RwLock::new(LruCache::unbounded_with_hasher(RandomState::new()));
+        Listeners { by_account: RwLock::default(), remote, readers: Semaphore::new(READERS) }
+    }
+}
+
+impl Listeners {
+    pub fn each_of(&self, contacts: &[BareJid], account: &BareJid, mut act: impl FnMut(&Arc<Listener>)) {
+        let (local, remote) = (self.by_account.read(), self.remote.read());
+        for contact in contacts {
+            local
+                .get(contact)
+                .or_else(|| remote.peek(&(account.clone(), contact.clone())))
+                .into_iter()
+                .flatten()
+                .for_each(&mut act);
+        }
+    }
+
+    /// The session of a full address, or the available ones of a bare address.
+    pub fn of_subscriber(&self, jid: &Jid, router: &Router) -> Vec<Arc<Listener>> {
+        let sessions = router.sessions_of(&jid.bare());
+        sessions
+            .iter()
+            .filter(|session| session.jid == *jid || jid.is_bare() && session.is_available())
+            .map(|session| self.of(session))
+            .collect()
+    }
+
+    pub fn of(&self, session: &Arc<Session>) -> Arc<Listener> {
+        self.find(session).unwrap_or_else(|| {
+            let mut all = self.by_account.write();
+            find_in(&all, session).unwrap_or_else(|| {
+                let listener = Listener::new(session.jid.clone(), Recipient::Session(session.clone()));
+                if session.ended().is_none() {
+                    all.entry(session.jid.bare()).or_default().push(listener.clone());
+                }
+                listener
+            })
+        })
+    }
+
+    fn find(&self, session: &Session) -> Option<Arc<Listener>> {
+        find_in(&self.by_account.read(), session)
+    }
+
+    fn find_remote(&self, jid: &Jid, account: &BareJid) -> Option<Arc<Listener>> {
+        self.remote
+            .write()
+            .get(&(account.clone(), jid.bare()))?
+            .iter()
+            .find(|listener| listener.jid == *jid)
+            .cloned()
+    }
+
+    pub fn remove_remote(&self, jid: &Jid, account: &BareJid) {
+        let mut all = self.remote.write();
+        let pair = (account.clone(), jid.bare());
+        let mut resources = all.pop(&pair).unwrap_or_default();
+        resources.retain(|listener| jid.is_full() && listener.jid != *jid);
+        if !resources.is_empty() {
+            all.put(pair, resources);
+        }
+    }
+}
+
+fn find_in(all: &HashMap<BareJid, Resources>, session: &Session) -> Option<Arc<Listener>> {
+    all.get(&session.jid.bare())?
+        .iter()
+        .find(|listener| listener.session().is_some_and(|own| own.id == session.id))
+        .cloned()
+}
+
+impl Pubsub {
+    /// The session has become available, or its capabilities are known.
+    pub fn listen(self: &Arc<Self>, session: &Arc<Session>, router: &Arc<Router>) {
+        if let Some(info) = self.capabilities.of(session.id).filter(|_| session.is_available())
+            && (notified(&info).next().is_some() || self.listeners.find(session).is_some())
+        {
+            self.set_capabilities(&self.listeners.of(session), info, router);
+        }
+    }
+
+    pub fn listen_remote(
+        self: &Arc<Self>,
+        jid: &Jid,
+        account: &BareJid,
+        info: &Arc<ClientFeatures>,
+        router: &Arc<Router>,
+    ) {
+        self.listeners
+            .find_remote(jid, account)
+            .inspect(|listener| self.set_capabilities(listener, info.clone(), router));
+    }
+
+    /// Last items come once for each name while it stays available.
+    fn set_capabilities(
+        self: &Arc<Self>,
+        listener: &Arc<Listener>,
+        info: Arc<ClientFeatures>,
+        router: &Arc<Router>,
+    ) {
+        let state = &mut *listener.state.lock();
+        if state.info.as_ref().is_some_and(|before| Arc::ptr_eq(before, &info)) {
+            return;
+        }
+        let before = state.info.replace(info.clone());
+        let known: BTreeSet<&str> = before.as_deref().into_iter().flat_map(notified).collect();
+        let new: BTreeSet<String> =
+            notified(&info).filter(|name| !known.contains(name)).map(str::to_owned).collect();
+        if let Some(since) = state.resumed_since.take() {
+            listener.backlog(state, self, router).owe(Owed::Since(since));
+        } else if !new.is_empty() {
+            let backlog = listener.backlog(state, self, router);
+            backlog.owe(Owed::LastItems(new));
+            listener
+                .session()
+                .filter(|_| before.is_none())
+                .inspect(|session| backlog.owe(Owed::OwnSince(session.opened)));
+        }
+    }
+
+    pub fn unlisten(&self, session: &Session) {
+        if let Some(listener) = self.listeners.find(session) {
+            let mut state = listener.state.lock();
+            (state.info, state.resumed_since) = (None, None);
+        }
+    }
+
+    pub fn forget_session(&self, session: &Session) {
+        let mut all = self.listeners.by_account.write();
+        let account = session.jid.bare();
+        let mut resources = all.remove(&account).unwrap_or_default();
+        resources.retain(|listener| listener.session().is_some_and(|other| other.id != session.id));
+        all.extend((!resources.is_empty()).then_some((account, resources)));
+    }
+
+    /// A contact on another server shows an account its presence. The capabilities in it are told later.
+    pub fn hear_remote(self: &Arc<Self>, jid: &Jid, account: &BareJid, type_: Type, router: &Arc<Router>) {
+        let comes = type_ == Type::None && self.listeners.find_remote(jid, account).is_none();
+        if comes || matches!(type_, Type::Unavailable | Type::Error) {
+            self.broadcast(PeerMessage::Unlisten(jid.clone(), account.clone()), router);
+        }
+        if comes {
+            let mut all = self.listeners.remote.write();
+            let resources = all.get_or_insert_mut((account.clone(), jid.bare()), Resources::new);
+            resources.truncate(REMOTE_RESOURCES - 1);
+            resources.insert(0, Listener::new(jid.clone(), Recipient::ContactOf(account.clone())));
+            if all.len() > REMOTE_CONTACTS {
+                all.pop_lru();
+            }
+        }
+    }
+
+    pub fn carry(&self, session: &Session) -> Option<String> {
+        let listener = self.listeners.find(session)?;
+        let state = listener.state.lock();
+        let had_last_items = state.info.is_some() || state.resumed_since.is_some();
+        let mut carried = Carried { had_last_items, shown: state.shown.clone(), missed_since: None };
+        let mut times = vec![state.resumed_since];
+        if let Some(backlog) = &state.backlog {
+            times.extend([backlog.queued_since, backlog.missed_since]);
+            for owed in backlog.owed.iter().chain(&backlog.paying) {
+                match owed {
+                    Owed::Since(time) | Owed::OwnSince(time) => times.push(Some(*time)),
+                    _ => carried.had_last_items = false,
+                }
+            }
+        }
+        carried.missed_since = times.into_iter().flatten().min();
+        serde_json::to_string(&carried).ok()
+    }
+
+    /// Events of the seconds of its move may have found it on neither server.
+    pub fn resume(self: &Arc<Self>, session: &Arc<Session>, carried: Option<&str>, router: &Arc<Router>) {
+        let carried: Carried = carried.and_then(|json| serde_json::from_str(json).ok()).unwrap_or_default();
+        let since = carried.missed_since.unwrap_or(Millis::MAX).min(router.now().saturating_sub(MARGIN));
+        let listener = self.listeners.of(session);
+        let state = &mut *listener.state.lock();
+        (state.shown, state.resumed_since) = (carried.shown, carried.had_last_items.then_some(since));
+        listener.backlog(state, self, router).owe(Owed::Since(since));
+    }
+}

@@ -1,0 +1,134 @@
+//! The router's calls, and removals that no client asked for: of accounts, of domains, of expired items.
+
+use std::sync::Arc;
+
+use meerkat_base::time::Millis;
+use meerkat_config::PUBSUB_LABEL;
+use meerkat_router::Router;
+use meerkat_router::hooks::{OnAccountRemoval, OnPubsub};
+use meerkat_storage::pubsub::{ItemFilter, NodeChange, NodeFilter, Removal};
+use meerkat_storage::{StoreError, StoreFut};
+use xmpp_core::{BareJid, StanzaError};
+
+use super::access::Affiliation;
+use super::config::NodeConfig;
+use super::events::{Owed, PeerMessage};
+use super::node::{Node, Nodes, affiliate, subscriber};
+use super::{Pubsub, Request};
+
+/// Expired items that go in one commit.
+const EXPIRED_AT_ONCE: u64 = 1_000;
+
+type Done = Result<(), StoreError>;
+
+/// The hooks of [`Pubsub`], whose methods need its `Arc`.
+pub(super) struct PubsubHooks(pub Arc<Pubsub>);
+
+impl OnPubsub for PubsubHooks {
+    fn on_peer_message(&self, message: &[u8], router: &Arc<Router>) {
+        self.0.receive(message, router);
+    }
+
+    fn on_presence_granted(&self, account: &BareJid, viewer: &BareJid, router: &Arc<Router>) {
+        self.0.broadcast(
+            PeerMessage::Owe(viewer.jid(), account.clone(), Owed::LastItemsOf(account.clone())),
+            router,
+        );
+    }
+}
+
+impl OnAccountRemoval for PubsubHooks {
+    fn on_account_removal<'a>(&'a self, account: &'a BareJid, router: &'a Arc<Router>) -> StoreFut<'a, ()> {
+        Box::pin(self.0.release(account, router))
+    }
+
+    fn on_account_removed(&self, account: &BareJid, router: &Arc<Router>) {
+        self.0.broadcast(PeerMessage::Forget(account.clone()), router);
+    }
+}
+
+impl Pubsub {
+    /// Its own nodes go with its row. Those of the service stay if they have another owner, and so do its bans.
+    async fn release(self: &Arc<Self>, jid: &BareJid, router: &Arc<Router>) -> Done {
+        let (store, limits) = (&*router.store, self.limits());
+        let Some(account) = store.account(jid).await? else { return Ok(()) };
+        for filter in [NodeFilter::RelatedTo(jid), NodeFilter::OfAccount(account.number)] {
+            let mut nodes = Nodes::of(store, filter);
+            while let Some(mut node) = nodes.next().await? {
+                if node.at.service == *jid {
+                    continue;
+                }
+                let mut change = node.change(&limits);
+                if node.owners().all(|owner| owner == jid) {
+                    change.removal = Removal::Node;
+                } else {
+                    if node.at.account == Some(account.number) {
+                        let mut config = NodeConfig::clone(&node.config);
+                        config.creator = None;
+                        change = NodeChange { leaves_account: true, ..node.configure(config, &limits) };
+                    }
+                    let subscriptions = store.pubsub().subscriptions(node.at.number, Some(jid)).await?;
+                    change.entities.extend(subscriptions.iter().map(|(jid, _)| subscriber(jid, None)));
+                    change.entities.extend(
+                        (node.affiliation_of(jid) != Affiliation::Outcast)
+                            .then(|| affiliate(jid, Affiliation::None)),
+                    );
+                }
+                self.apply(&node, change, router).await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Removes the service's nodes of a domain that is no longer served.
+    pub async fn remove_all_of(self: &Arc<Self>, host: &str, router: &Arc<Router>) -> Done {
+        let Ok(service) = BareJid::new(None, &format!("{PUBSUB_LABEL}.{host}")) else { return Ok(()) };
+        let mut nodes = Nodes::of(&*router.store, NodeFilter::OfService(&service));
+        while let Some(node) = nodes.next().await? {
+            self.apply(&node, NodeChange { removal: Removal::Node, ..node.change(&self.limits()) }, router)
+                .await?;
+        }
+        Ok(())
+    }
+
+    /// They have been hidden since they expired.
+    pub async fn remove_expired(self: &Arc<Self>, now: Millis, router: &Arc<Router>) -> Done {
+        let mut nodes = Nodes::of(&*router.store, NodeFilter::Expiring);
+        while let Some(Node { at, .. }) = nodes.next().await? {
+            while let Some(node) = Node::find(&*router.store, &at.service, &at.name).await? {
+                let oldest = ItemFilter {
+                    limit: EXPIRED_AT_ONCE,
+                    with_payloads: false,
+                    ..ItemFilter::all(node.at.number)
+                };
+                let oldest = router.store.pubsub().find_items(oldest).await?.into_iter();
+                let retract = oldest
+                    .filter(|item| item.published < node.items(now).since)
+                    .map(|item| item.id)
+                    .collect();
+                let change = NodeChange {
+                    retract,
+                    expected_sequence: Some(node.counters.sequence),
+                    ..node.change(&self.limits())
+                };
+                // A node that was published to meanwhile waits for the next day.
+                if change.retract.is_empty() || self.apply(&node, change, router).await.is_err() {
+                    break;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    async fn apply(self: &Arc<Self>, node: &Node, change: NodeChange, router: &Arc<Router>) -> Done {
+        let at = &node.at;
+        let mut request =
+            Request::new(self, at.service.clone(), router.accounts.find(&at.service).get().await?, router);
+        let failed = |_: StanzaError| {
+            StoreError::Unavailable(format!("the node {} of {} cannot be changed now", at.name, at.service))
+        };
+        request.commit(node, change).await.map_err(failed)?;
+        request.tell().await;
+        Ok(())
+    }
+}

@@ -1,0 +1,301 @@
+//! A node as it was read, and the reading of nodes and items.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use ahash::HashSet;
+use meerkat_base::time::Millis;
+use meerkat_config::Pubsub as Limits;
+use meerkat_router::account_cache::AccountInfo;
+use meerkat_storage::pubsub::*;
+use meerkat_storage::{Store, StoreError};
+use xmpp_core::{BareJid, Element, Jid, ns};
+
+use super::access::{AccessModel, Affiliation, PublishModel, Rights};
+use super::config::{Field, NEVER, NodeConfig, ON_PRESENCE};
+
+const NODES_AT_ONCE: usize = 256;
+
+/// The states of a subscription. A paused one has the option `pubsub#deliver` off.
+pub(super) const SUBSCRIBED: &str = "subscribed";
+pub(super) const PENDING: &str = "pending";
+pub(super) const PAUSED: &str = "paused";
+
+#[derive(Clone)]
+pub struct Node {
+    pub at: NodeRef,
+    pub counters: NodeCounters,
+    pub(super) config: Arc<NodeConfig>,
+    /// An account owns its nodes without being named here.
+    pub(super) affiliations: Arc<BTreeMap<BareJid, Affiliation>>,
+}
+
+/// All that a node's access model needs to know of anybody.
+pub(super) struct Gate<'a> {
+    node: &'a Node,
+    owner: Option<&'a AccountInfo>,
+    stranger: Rights,
+    in_groups: HashSet<BareJid>,
+}
+
+/// The nodes that match, read in pages.
+pub struct Nodes<'a> {
+    store: &'a dyn Store,
+    filter: NodeFilter<'a>,
+    pub after: Option<NodeRef>,
+    page: std::vec::IntoIter<StoredNode>,
+    is_last_page: bool,
+}
+
+impl Node {
+    pub async fn find(store: &dyn Store, service: &BareJid, name: &str) -> Result<Option<Node>, StoreError> {
+        Nodes::of(store, NodeFilter::Named(service, name)).next().await
+    }
+
+    pub(super) fn parse(
+        StoredNode { at, counters, config, affiliations }: StoredNode,
+    ) -> Result<Node, StoreError> {
+        let damaged = |why| {
+            StoreError::Damaged(format!("the configuration of the node {} of {}: {why}", at.name, at.service))
+        };
+        let config = Arc::new(serde_json::from_str(&config).map_err(damaged)?);
+        let affiliations =
+            affiliations.into_iter().map(|(jid, word)| (jid, word.parse().unwrap_or(Affiliation::Outcast)));
+        Ok(Node { at, counters, config, affiliations: Arc::new(affiliations.collect()) })
+    }
+
+    pub fn is_personal(&self) -> bool {
+        !self.at.service.is_domain()
+    }
+
+    pub fn exists(&self) -> bool {
+        self.at.number > 0 && self.config.moved.is_none()
+    }
+
+    pub fn affiliation_of(&self, jid: &BareJid) -> Affiliation {
+        match *jid == self.at.service {
+            true => Affiliation::Owner,
+            false => match self.affiliations.get(jid) {
+                Some(affiliation) => *affiliation,
+                None if self.bans_other_spelling_of(jid) => Affiliation::Outcast,
+                None => Affiliation::None,
+            },
+        }
+    }
+
+    /// A localpart that PRECIS rejects is not normalised, so a ban covers its other spellings. It is never ASCII.
+    fn bans_other_spelling_of(&self, jid: &BareJid) -> bool {
+        !jid.as_str().is_ascii()
+            && self
+                .affiliations
+                .iter()
+                .any(|(other, affiliation)| *affiliation == Affiliation::Outcast && other.is_alike(jid))
+    }
+
+    pub fn all_affiliations(&self) -> impl Iterator<Item = (&BareJid, Affiliation)> {
+        let own = self.is_personal().then_some((&self.at.service, Affiliation::Owner));
+        own.into_iter().chain(self.affiliations.iter().map(|(jid, affiliation)| (jid, *affiliation)))
+    }
+
+    pub fn owners(&self) -> impl Iterator<Item = &BareJid> {
+        self.all_affiliations()
+            .filter(|(_, affiliation)| *affiliation == Affiliation::Owner)
+            .map(|(jid, _)| jid)
+    }
+
+    /// Each field of the configuration, by its name behind `pubsub#`.
+    pub fn options(&self) -> impl Iterator<Item = (&'static str, &str)> {
+        Field::ALL.iter().map(|field| (field.as_str(), self.config.text(*field)))
+    }
+
+    /// The rights of somebody of whom nothing is known.
+    pub(super) fn stranger(&self) -> Rights {
+        Rights {
+            access: self.config.text(Field::AccessModel).parse().unwrap_or(AccessModel::Whitelist),
+            publish: self.config.text(Field::PublishModel).parse().unwrap_or(PublishModel::Publishers),
+            affiliation: Affiliation::None,
+            sees_presence: false,
+            is_in_groups: false,
+            is_subscribed: false,
+        }
+    }
+
+    pub(super) async fn gate<'a>(
+        &'a self,
+        owner: Option<&'a AccountInfo>,
+        store: &dyn Store,
+    ) -> Result<Gate<'a>, StoreError> {
+        let (stranger, mut in_groups) = (self.stranger(), HashSet::default());
+        if let Some(owner) = owner.filter(|_| stranger.access == AccessModel::Roster) {
+            let is_allowed = |group: &String| {
+                self.config.text(Field::RosterGroups).lines().any(|allowed| allowed == group)
+            };
+            let contacts = store.roster(owner.number).await?.items.into_iter();
+            in_groups
+                .extend(contacts.filter(|item| item.groups.iter().any(is_allowed)).map(|item| item.contact));
+        }
+        Ok(Gate { node: self, owner, stranger, in_groups })
+    }
+
+    /// The store is asked only where its answer matters.
+    pub(super) async fn rights_of(
+        &self,
+        jid: &Jid,
+        owner: Option<&AccountInfo>,
+        store: &dyn Store,
+    ) -> Result<Rights, StoreError> {
+        let mut rights =
+            self.gate(owner.filter(|owner| owner.jid != jid.bare()), store).await?.rights_of(jid, false);
+        if !rights.may_moderate()
+            && (rights.access == AccessModel::Authorize || rights.publish == PublishModel::Subscribers)
+        {
+            let own = store.pubsub().subscriptions(self.at.number, Some(&jid.bare())).await?;
+            rights.is_subscribed = own.iter().any(|(_, state)| state != PENDING);
+        }
+        Ok(rights)
+    }
+
+    /// A node that keeps no items still has the last one to send (XEP-0060 section 6.5.5).
+    pub(super) fn max_items(&self) -> u64 {
+        match self.config.is_set(Field::PersistItems) {
+            true => self.config.number(Field::MaxItems),
+            false => (self.config.text(Field::SendLast) != NEVER).into(),
+        }
+    }
+
+    /// A change that makes the node if it is new, and does nothing else yet.
+    pub(super) fn change(&self, limits: &Limits) -> NodeChange {
+        let mut change = NodeChange::of(self.at.clone(), self.max_items().min(limits.items_per_node.into()));
+        if self.at.number == 0 {
+            change.config = Some(self.stored_config());
+            change.entities =
+                self.affiliations.iter().map(|(jid, affiliation)| affiliate(jid, *affiliation)).collect();
+        }
+        change
+    }
+
+    pub(super) fn configure(&mut self, config: NodeConfig, limits: &Limits) -> NodeChange {
+        self.config = Arc::new(config);
+        NodeChange { config: Some(self.stored_config()), ..self.change(limits) }
+    }
+
+    fn stored_config(&self) -> StoredConfig {
+        StoredConfig {
+            json: serde_json::to_string(&*self.config).unwrap_or_default(),
+            // Presence has the avatar's hash from the last items.
+            sends_last: self.config.text(Field::SendLast) == ON_PRESENCE
+                || self.at.name == ns::AVATAR_METADATA,
+            expires: self.config.number(Field::ItemExpire) < u64::MAX,
+        }
+    }
+
+    /// Those that have not expired.
+    pub fn items(&self, now: Millis) -> ItemFilter<'static> {
+        let since = now.saturating_sub(self.config.number(Field::ItemExpire).saturating_mul(1_000));
+        ItemFilter { since, ..ItemFilter::all(self.at.number) }
+    }
+
+    pub(super) async fn last_item(
+        &self,
+        now: Millis,
+        store: &dyn Store,
+    ) -> Result<Option<PubsubItem>, StoreError> {
+        Ok(store.pubsub().find_items(ItemFilter { newest: true, limit: 1, ..self.items(now) }).await?.pop())
+    }
+
+    /// As many as fit into so many bytes, and at least one. True: some were left out for that.
+    pub async fn read_items(
+        &self,
+        mut filter: ItemFilter<'_>,
+        bytes: u64,
+        store: &dyn Store,
+    ) -> Result<(Vec<PubsubItem>, bool), StoreError> {
+        let mut is_cut = false;
+        if self.counters.bytes > bytes && filter.limit > 1 {
+            let mut heads = store.pubsub().find_items(ItemFilter { with_payloads: false, ..filter }).await?;
+            if filter.newest {
+                heads.reverse();
+            }
+            let fitting = heads
+                .iter()
+                .scan(bytes, |left, item| left.checked_sub(item.bytes).map(|rest| *left = rest))
+                .count()
+                .max(1);
+            (filter.limit, is_cut) = (fitting as u64, fitting < heads.len());
+        }
+        Ok((store.pubsub().find_items(filter).await?, is_cut))
+    }
+
+    pub(super) fn item_element(&self, item: &PubsubItem, namespace: &str) -> Element {
+        let shows_publisher = match self.config.text(Field::ItemReply) {
+            "owner" => self.is_personal() && item.publisher != self.at.service.as_str(),
+            whom => whom == "publisher",
+        };
+        let has_payload = namespace == ns::PUBSUB || self.config.is_set(Field::DeliverPayloads);
+        Element::new("item", namespace)
+            .attr("id", &item.id)
+            .attr_opt("publisher", shows_publisher.then_some(&item.publisher))
+            .children(has_payload.then(|| payload_of(item)).flatten())
+    }
+
+    /// About its memory.
+    pub(super) fn weight(&self) -> usize {
+        let texts = self
+            .options()
+            .map(|(_, value)| value.len())
+            .chain(self.affiliations.keys().map(|jid| jid.as_str().len() + 64));
+        1_024 + self.at.name.len() + texts.sum::<usize>()
+    }
+}
+
+impl Gate<'_> {
+    pub fn rights_of(&self, jid: &Jid, is_subscribed: bool) -> Rights {
+        self.rights(jid, self.owner.is_some_and(|owner| owner.shows_presence_to(&jid.bare())), is_subscribed)
+    }
+
+    pub fn rights(&self, jid: &Jid, sees_presence: bool, is_subscribed: bool) -> Rights {
+        let bare = jid.bare();
+        let is_blocked = self.owner.is_some_and(|owner| owner.blocks(jid));
+        let affiliation = if is_blocked { Affiliation::Outcast } else { self.node.affiliation_of(&bare) };
+        Rights {
+            affiliation,
+            sees_presence,
+            is_in_groups: self.in_groups.contains(&bare),
+            is_subscribed,
+            ..self.stranger
+        }
+    }
+}
+
+impl<'a> Nodes<'a> {
+    pub fn of(store: &'a dyn Store, filter: NodeFilter<'a>) -> Nodes<'a> {
+        Nodes { store, filter, after: None, page: Default::default(), is_last_page: false }
+    }
+
+    pub async fn next(&mut self) -> Result<Option<Node>, StoreError> {
+        if self.page.len() == 0 && !self.is_last_page {
+            let page =
+                self.store.pubsub().find_nodes(self.filter, self.after.as_ref(), NODES_AT_ONCE).await?;
+            (self.after, self.is_last_page) =
+                (page.last().map(|node| node.at.clone()), page.len() < NODES_AT_ONCE);
+            self.page = page.into_iter();
+        }
+        self.page.next().map(Node::parse).transpose()
+    }
+}
+
+pub(super) fn payload_of(item: &PubsubItem) -> Option<Element> {
+    Element::parse(&item.payload).ok()
+}
+
+pub(super) fn affiliate(jid: &BareJid, affiliation: Affiliation) -> Entity {
+    Entity {
+        relation: Relation::Affiliation,
+        jid: jid.jid(),
+        state: (affiliation != Affiliation::None).then(|| affiliation.to_string()),
+    }
+}
+
+pub(super) fn subscriber(jid: &Jid, state: Option<&str>) -> Entity {
+    Entity { relation: Relation::Subscription, jid: jid.clone(), state: state.map(str::to_owned) }
+}

@@ -1,0 +1,146 @@
+//! A request's write, and what is told behind its answer (delivery: item-saved-first).
+
+use meerkat_router::wait;
+use meerkat_storage::pubsub::{NodeChange, PubsubUsage, PubsubWrite, Relation, Removal};
+use meerkat_storage::{StoreError, Write, Written};
+use meerkat_telemetry::limit::Bound;
+use xmpp_core::{BareJid, Condition, ErrorType, Stanza, StanzaError, ns};
+
+use super::{Request, away};
+use crate::pubsub::access::Affiliation;
+use crate::pubsub::error;
+use crate::pubsub::events::{Audience, Event, PeerMessage};
+use crate::pubsub::node::Node;
+
+pub enum Effect {
+    /// The audience is that of the node behind the change, unless it was found before.
+    Event(Box<Node>, Event, Option<Audience>),
+    Broadcast(PeerMessage),
+    Message(Stanza),
+}
+
+impl Request {
+    /// `node` has the configuration and the affiliations that the change gives it.
+    pub(in crate::pubsub) async fn commit(
+        &mut self,
+        node: &Node,
+        change: NodeChange,
+    ) -> Result<(), StanzaError> {
+        self.commit_all(vec![(node.clone(), change)], false).await
+    }
+
+    /// With `notify` retractions are told whatever the configuration says.
+    pub(in crate::pubsub) async fn commit_all(
+        &mut self,
+        changes: Vec<(Node, NodeChange)>,
+        notify: bool,
+    ) -> Result<(), StanzaError> {
+        if self.pubsub.is_cut_off(&self.router) {
+            return Err(wait().with_text("this server is cut off from its cluster"));
+        }
+        let (nodes, changes): (Vec<Node>, Vec<NodeChange>) = changes.into_iter().unzip();
+        // Subscribers go with their node.
+        let mut audience = None;
+        if changes[0].removal >= Removal::Contents {
+            audience = Some(
+                self.pubsub.audience(&nodes[0], self.owner.as_deref(), &self.router).await.map_err(away)?,
+            );
+        }
+        let quota = self.quota(&nodes[0], &self.from.bare());
+        self.untold += 1;
+        let written =
+            self.router.store.write(Write::Pubsub(PubsubWrite { changes: changes.clone(), quota })).await;
+        self.may_be_stale = matches!(written, Err(StoreError::Conflict(_)));
+        // Only a commit without an answer may have come about all the same.
+        self.untold -=
+            u32::from(!matches!(written, Err(StoreError::Unavailable(_) | StoreError::InDoubt(_))));
+        let Written::Nodes(changed) = written.map_err(|error| self.refusal(error, quota))? else {
+            return Ok(());
+        };
+        self.pubsub.cache.forget_last_items(&self.service);
+        for ((node, change), changed) in nodes.into_iter().zip(&changes).zip(changed) {
+            let node = Node { at: changed.at, counters: changed.counters, ..node };
+            if !change.publish.is_empty() {
+                self.pubsub.cache.put_node(&node);
+                self.router.metrics.pubsub.items.add(change.publish.len() as u64);
+            }
+            let event = Event::of_change(&node, change, &changed.evicted, notify, self.time);
+            self.untold += 1;
+            self.effects.push(Effect::Event(Box::new(node), event, audience.take()));
+        }
+        let changes_access = |change: &NodeChange| {
+            change.at.number > 0 && (change.config.is_some() || change.changes(Relation::Affiliation))
+        };
+        if self.owner.is_some() && changes.iter().any(changes_access) {
+            // No server gives a last item by the old rules once this is answered.
+            self.pubsub.broadcast(PeerMessage::Forget(self.service.clone()), &self.router);
+            self.router.until_peers_have_read().await;
+        }
+        Ok(())
+    }
+
+    /// Comments of strangers leave room for the owner's keys.
+    fn quota(&self, node: &Node, sender: &BareJid) -> PubsubUsage {
+        let is_trusted = matches!(node.affiliation_of(sender), Affiliation::Owner | Affiliation::Publisher);
+        PubsubUsage {
+            nodes: self.limits.nodes_per_account.into(),
+            bytes: u64::from(self.limits.bytes_per_account) / if is_trusted { 1 } else { 2 },
+        }
+    }
+
+    fn refusal(&self, refused: StoreError, quota: PubsubUsage) -> StanzaError {
+        let (bound, refusal, why) = match &refused {
+            StoreError::Full(why) if refused == quota.too_many_nodes() => {
+                (Bound::NodesPerAccount, error(Condition::PolicyViolation, "max-nodes-exceeded"), why)
+            }
+            StoreError::Full(why) if refused == quota.too_many_bytes() => {
+                (Bound::BytesPerAccount, StanzaError::policy_violation(), why)
+            }
+            _ => return away(refused),
+        };
+        self.router.metrics.refused(bound);
+        refusal.with_type(ErrorType::Cancel).with_text(why)
+    }
+
+    pub async fn tell(mut self) {
+        for effect in std::mem::take(&mut self.effects) {
+            match effect {
+                Effect::Event(node, event, audience) => {
+                    self.untold -= u32::from(self.announce(&node, event, audience).await.is_ok())
+                }
+                Effect::Broadcast(message) => self.pubsub.broadcast(message, &self.router),
+                Effect::Message(message) => _ = Box::pin(self.router.send(message)).await,
+            }
+        }
+    }
+
+    async fn announce(
+        &self,
+        node: &Node,
+        event: Event,
+        audience: Option<Audience>,
+    ) -> Result<(), StoreError> {
+        if event.changes.is_empty() {
+            return Ok(());
+        }
+        let audience = match audience {
+            Some(audience) => audience,
+            None => self.pubsub.audience(node, self.owner.as_deref(), &self.router).await?,
+        };
+        self.pubsub.announce(&event, &audience, &self.router);
+        if node.is_personal() && node.at.name == ns::BOOKMARKS {
+            let (event, audience) = Box::pin(self.bookmarks_event(node)).await?;
+            self.pubsub.announce(&event, &audience, &self.router);
+        }
+        Ok(())
+    }
+}
+
+/// The sender may have gone, or the store, between a commit and its events.
+impl Drop for Request {
+    fn drop(&mut self) {
+        if self.untold > 0 {
+            self.pubsub.gaps.open_everywhere(self.time, &self.router);
+        }
+    }
+}

@@ -1,0 +1,287 @@
+//! One request to an account or to the service: it is decided, committed, answered, and then told.
+//!
+//! Numbers of sections in this folder are those of XEP-0060.
+
+mod affiliations;
+mod commit;
+mod disco;
+mod items;
+mod owner;
+mod publish;
+mod subscriptions;
+
+use std::sync::Arc;
+
+use meerkat_base::time::Millis;
+use meerkat_config::Pubsub as Limits;
+use meerkat_router::account_cache::AccountInfo;
+use meerkat_router::hooks::{Iq, IqResult, Target};
+use meerkat_router::session::Session;
+use meerkat_router::{Router, in_doubt, wait};
+use meerkat_storage::StoreError;
+use meerkat_storage::pubsub::{NodeChange, NodeRef, Removal};
+use meerkat_storage::refusal::KEY_BYTES;
+use xmpp_core::{BareJid, Condition, Element, ErrorType, Jid, StanzaError, ns};
+
+use super::access::{AccessModel, Affiliation, Rights};
+use super::config::NodeConfig;
+use super::node::Node;
+use super::{Pubsub, error, unsupported};
+pub(super) use commit::Effect;
+pub use disco::FEATURES;
+
+/// The longest name of a node, and id of an item.
+pub(super) const NAME_BYTES: usize = 1_023;
+/// A request whose node keeps changing is decided so often, and then told to wait.
+const ATTEMPTS: u32 = 5;
+/// Other servers take stanzas of 256 KiB.
+const REMOTE_ANSWER_BYTES: u64 = 200 << 10;
+
+pub struct Request {
+    pub(super) pubsub: Arc<Pubsub>,
+    pub(super) router: Arc<Router>,
+    pub(super) limits: Limits,
+    pub(super) service: BareJid,
+    /// The account that the service is.
+    pub(super) owner: Option<Arc<AccountInfo>>,
+    pub(super) from: Jid,
+    pub(super) session: Option<Arc<Session>>,
+    pub(super) time: Millis,
+    pub(super) effects: Vec<Effect>,
+    attempt: u32,
+    /// This attempt went by a node that may have changed, so that its refusal is not final.
+    may_be_stale: bool,
+    /// Its sender may know that the node exists.
+    knows_node: bool,
+    /// Commits that may have come about, and whose events are not sent.
+    untold: u32,
+}
+
+/// The store's failure, for the sender.
+pub(super) fn away(error: StoreError) -> StanzaError {
+    tracing::debug!(%error, "a request of PubSub has to wait");
+    if matches!(error, StoreError::InDoubt(_)) { in_doubt() } else { wait() }
+}
+
+impl Request {
+    /// In the service's own name, which has an owner's rights everywhere.
+    pub fn new(
+        pubsub: &Arc<Pubsub>,
+        service: BareJid,
+        owner: Option<Arc<AccountInfo>>,
+        router: &Arc<Router>,
+    ) -> Request {
+        Request {
+            pubsub: pubsub.clone(),
+            router: router.clone(),
+            limits: pubsub.limits(),
+            from: service.jid(),
+            service,
+            owner,
+            session: None,
+            time: router.now(),
+            effects: Vec::new(),
+            attempt: 1,
+            may_be_stale: false,
+            knows_node: false,
+            untold: 0,
+        }
+    }
+
+    pub fn of_iq(pubsub: &Arc<Pubsub>, iq: &Iq, router: &Arc<Router>) -> Result<Request, StanzaError> {
+        let mut request = match (&iq.target, &iq.stanza.to) {
+            (Target::Own(account) | Target::Other { account, .. }, _) => {
+                Request::new(pubsub, account.jid.clone(), Some(account.clone()), router)
+            }
+            (Target::Service(_), Some(to)) => Request::new(pubsub, to.bare(), None, router),
+            _ => return Err(StanzaError::service_unavailable()),
+        };
+        if !matches!(iq.target, Target::Own(_)) {
+            request.from = iq.from.clone();
+        }
+        request.session = iq.session.cloned();
+        Ok(request)
+    }
+
+    /// The events follow the answer, before the sender's next stanza.
+    pub async fn answer_iq(pubsub: &Arc<Pubsub>, iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
+        let mut request = Request::of_iq(pubsub, iq, router)?;
+        let result = request.answer(&iq.query, iq.is_set).await;
+        iq.then(request.tell());
+        result
+    }
+
+    pub async fn answer(&mut self, query: &Element, is_set: bool) -> IqResult {
+        let result = loop {
+            let result = self.decide(query, is_set).await;
+            if !self.tries_again(&result) {
+                break result;
+            }
+        };
+        // No account, no node and a closed node are one to a stranger (delivery: no-account-probing).
+        let is_stranger = !self.knows_node
+            && self.owner.as_ref().is_some_and(|owner| !owner.shows_presence_to(&self.from.bare()));
+        result.map_err(|error| {
+            if is_stranger && error.type_ != ErrorType::Wait {
+                StanzaError::service_unavailable()
+            } else {
+                error
+            }
+        })
+    }
+
+    pub(super) fn tries_again<T>(&mut self, result: &Result<T, StanzaError>) -> bool {
+        self.attempt += 1;
+        std::mem::take(&mut self.may_be_stale) && result.is_err() && self.attempt <= ATTEMPTS
+    }
+
+    async fn decide(&mut self, query: &Element, is_set: bool) -> IqResult {
+        if matches!(query.ns(), ns::DISCO_INFO | ns::DISCO_ITEMS) && !is_set {
+            return Box::pin(self.discover(query)).await.map(Some);
+        }
+        let is_addition =
+            |child: &&Element| matches!(child.name(), "options" | "configure" | "publish-options");
+        let action = query.elements().filter(|child| child.ns() == query.ns()).min_by_key(is_addition);
+        let action = action
+            .filter(|_| query.name() == "pubsub")
+            .ok_or_else(|| StanzaError::bad_request().with_text("<pubsub/> has no request"))?;
+        if self.owner.is_some()
+            && let Some(answer) = Box::pin(self.answer_for_view(action, is_set)).await?
+        {
+            return Ok(answer);
+        }
+        let child = match (query.ns(), action.name(), is_set) {
+            (ns::PUBSUB, "items", false) => return self.items(action, query).await.map(Some),
+            (ns::PUBSUB, "publish", true) => {
+                self.publish(action, query.find("publish-options", ns::PUBSUB)).await
+            }
+            (ns::PUBSUB, "retract", true) => self.retract(action).await,
+            (ns::PUBSUB, "create", true) => self.create(action, query.find("configure", ns::PUBSUB)).await,
+            (ns::PUBSUB, "subscribe", true) => {
+                self.subscribe(action, query.find("options", ns::PUBSUB)).await
+            }
+            (ns::PUBSUB, "unsubscribe", true) => self.unsubscribe(action).await,
+            (ns::PUBSUB, "options", _) => self.options(action, is_set).await,
+            (ns::PUBSUB, "default", false) if self.owner.is_none() => {
+                Ok(Some(action.clone().child(subscriptions::options_form(true))))
+            }
+            (ns::PUBSUB, "default", false) => Err(unsupported("retrieve-default-sub")),
+            (ns::PUBSUB, "subscriptions" | "affiliations", false) => self.own_relations(action).await,
+            (ns::PUBSUB_OWNER, "configure" | "default", false) => self.configuration(action).await,
+            (ns::PUBSUB_OWNER, "configure", true) => self.configure(action).await,
+            (ns::PUBSUB_OWNER, "delete", true) => self.delete(action).await,
+            (ns::PUBSUB_OWNER, "purge", true) => self.purge(action).await,
+            (ns::PUBSUB_OWNER, "subscriptions" | "affiliations", false) => {
+                return self.relations(action, query).await.map(Some);
+            }
+            (ns::PUBSUB_OWNER, "subscriptions", true) => self.set_subscriptions(action).await,
+            (ns::PUBSUB_OWNER, "affiliations", true) => self.set_affiliations(action).await,
+            (_, name, _) => Err(StanzaError::bad_request()
+                .with_text(format!("<{name:.100}/> is no request of this type and namespace"))),
+        };
+        Ok(child?.map(|child| Element::new("pubsub", query.ns()).child(child)))
+    }
+
+    pub(super) async fn find(&self, name: &str) -> Result<Option<Node>, StanzaError> {
+        Node::find(&*self.router.store, &self.service, name).await.map_err(away)
+    }
+
+    /// The node that an element names.
+    async fn existing(&mut self, action: &Element) -> Result<(Node, Rights), StanzaError> {
+        let node = self.find(name_in(action)?).await?.ok_or_else(no_node)?;
+        let rights = self.rights(&node).await?;
+        match &node.config.moved {
+            Some(uri) => {
+                Err(StanzaError::new(Condition::Gone).with_type(ErrorType::Modify).with_address(uri))
+            }
+            None => Ok((node, rights)),
+        }
+    }
+
+    async fn owned(&mut self, action: &Element) -> Result<Node, StanzaError> {
+        match self.existing(action).await? {
+            (node, Rights { affiliation: Affiliation::Owner, .. }) => Ok(node),
+            _ => Err(StanzaError::forbidden().with_text("only an owner of the node may do this")),
+        }
+    }
+
+    pub(super) async fn rights(&mut self, node: &Node) -> Result<Rights, StanzaError> {
+        let mut rights =
+            node.rights_of(&self.from, self.owner.as_deref(), &*self.router.store).await.map_err(away)?;
+        // A room relays the requests of all its occupants, so a roster entry or an affiliation of the room grants nothing.
+        if self.owner.is_some()
+            && rights.access != AccessModel::Open
+            && self.router.has_rooms_at(self.from.domain())
+        {
+            rights.affiliation = Affiliation::Outcast;
+        }
+        self.knows_node |= rights.check_subscribe().is_ok() || rights.may_publish();
+        Ok(rights)
+    }
+
+    /// The node, or one with the defaults of its name that the next commit makes. `refusal` is for a sender who makes none.
+    pub(super) async fn found_or_new(
+        &mut self,
+        name: &str,
+        refusal: fn() -> StanzaError,
+    ) -> Result<Node, StanzaError> {
+        let (found, creator) = (self.find(name).await?, self.from.bare());
+        if let Some(node) = found.as_ref().filter(|node| node.exists()) {
+            return Ok(node.clone());
+        }
+        let account = match &self.owner {
+            Some(owner) => Some(owner.clone()).filter(|owner| owner.jid == creator),
+            None if self.router.is_served(creator.domain()) => {
+                self.router.accounts.find(&creator).get().await.map_err(away)?
+            }
+            None => None,
+        };
+        let at = NodeRef::new(&self.service, name, Some(account.ok_or_else(refusal)?.number));
+        if name.len() > NAME_BYTES || name.len() + self.service.as_str().len() > KEY_BYTES {
+            return Err(StanzaError::not_acceptable()
+                .with_text(format!("the name of a node has at most {NAME_BYTES} bytes")));
+        }
+        if let Some(moved) = found {
+            self.commit(&moved, NodeChange { removal: Removal::Node, ..moved.change(&self.limits) }).await?;
+        }
+        let mut config = NodeConfig::default_for(name, self.owner.is_some());
+        (config.creator, config.created) = (Some(creator.to_string()), self.time);
+        let affiliations =
+            self.owner.is_none().then_some((creator, Affiliation::Owner)).into_iter().collect();
+        Ok(Node {
+            at,
+            counters: Default::default(),
+            config: Arc::new(config),
+            affiliations: Arc::new(affiliations),
+        })
+    }
+
+    /// Half a mailbox.
+    pub(super) fn answer_bytes(&self) -> u64 {
+        if self.session.is_some() {
+            u64::from(self.pubsub.config.load().limits.mailbox_bytes) / 2
+        } else {
+            REMOTE_ANSWER_BYTES
+        }
+    }
+}
+
+fn name_in(action: &Element) -> Result<&str, StanzaError> {
+    action
+        .attribute("node")
+        .filter(|name| !name.is_empty())
+        .ok_or_else(|| error(Condition::BadRequest, "nodeid-required"))
+}
+
+fn jid_in(element: &Element) -> Result<Jid, StanzaError> {
+    let text = element.attribute("jid").ok_or_else(|| error(Condition::BadRequest, "jid-required"))?;
+    Jid::parse(text)
+        .ok()
+        .filter(|jid| jid.as_str().len() <= KEY_BYTES)
+        .ok_or_else(|| error(Condition::BadRequest, "invalid-jid"))
+}
+
+/// Profanity 0.13 publishes its first list of OMEMO devices only behind the number.
+pub(super) fn no_node() -> StanzaError {
+    StanzaError { legacy_code: Some(404), ..StanzaError::item_not_found().with_text("there is no such node") }
+}

@@ -1,0 +1,171 @@
+//! Publishing and retracting (section 7).
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use meerkat_base::random::random_id;
+use meerkat_router::hooks::IqResult;
+use meerkat_router::wait;
+use meerkat_storage::pubsub::{ItemFilter, NodeChange, PubsubItem};
+use meerkat_telemetry::limit::Bound;
+use xmpp_core::{Condition, Element, StanzaError, forms, ns};
+
+use super::{NAME_BYTES, Request, away, name_in, no_node};
+use crate::pubsub::config::{Field, NodeConfig};
+use crate::pubsub::node::Node;
+use crate::pubsub::{RATE_WINDOW, error, unsupported};
+
+impl Request {
+    /// A publish to a known node reads nothing: the write is refused if the node has changed.
+    pub(super) async fn publish(&mut self, publish: &Element, options: Option<&Element>) -> IqResult {
+        let name = name_in(publish)?;
+        self.count_publish()?;
+        let known = self.pubsub.cache.node(&self.service, name).filter(|_| self.attempt == 1);
+        self.may_be_stale = known.is_some();
+        let refusal = if self.owner.is_some() { StanzaError::forbidden } else { no_node };
+        let mut node = match known {
+            Some(node) => node,
+            None => self.found_or_new(name, refusal).await?,
+        };
+        let rights = self.rights(&node).await?;
+        if !rights.may_publish() {
+            return Err(StanzaError::forbidden().with_text("you may not publish to this node"));
+        }
+        if options.is_some() {
+            self.apply_options(&mut node, options)?;
+        }
+        let item = self.item_in(publish, &node)?;
+        if !rights.may_moderate() {
+            self.check_all_own(&self.stored(&node, std::slice::from_ref(&item.id)).await?)?;
+        }
+        let answer = Element::new("item", ns::PUBSUB).attr("id", &item.id);
+        let mut change = node.change(&self.limits);
+        let transient = if change.max_items == 0 {
+            Some(item)
+        } else {
+            change.publish.push(item);
+            None
+        };
+        self.commit(&node, change).await?;
+        if let (Some(item), Some(super::Effect::Event(node, event, _))) = (transient, self.effects.last_mut())
+        {
+            event.add_item(node, &PubsubItem { sequence: node.counters.sequence, ..item });
+        }
+        Ok(Some(Element::new("publish", ns::PUBSUB).attr("node", name).child(answer)))
+    }
+
+    pub(in crate::pubsub) fn count_publish(&self) -> Result<(), StanzaError> {
+        let Some(rate) = self.limits.publishes_per_second.at_most().filter(|_| self.attempt == 1) else {
+            return Ok(());
+        };
+        if self.pubsub.publishes.lock().take(self.from.bare_str(), (rate * RATE_WINDOW.as_secs()) as u32) {
+            return Ok(());
+        }
+        self.router.metrics.refused(Bound::PublishesPerSecond);
+        Err(wait().with_text(format!("a sender publishes at most {rate} items a second")))
+    }
+
+    /// Section 7.1.5: they configure a new node, and are preconditions for one that exists.
+    fn apply_options(&self, node: &mut Node, options: Option<&Element>) -> Result<(), StanzaError> {
+        let not_met = |text| StanzaError { text, ..error(Condition::Conflict, "precondition-not-met") };
+        let wanted = NodeConfig::clone(&node.config)
+            .with_form(options, node.is_personal(), &self.limits)
+            .map_err(|error| not_met(error.text))?;
+        if let Some(field) = wanted.first_difference(&node.config).filter(|_| node.exists()) {
+            return Err(not_met(Some(format!("the node has another pubsub#{field}"))));
+        }
+        node.config = Arc::new(wanted);
+        Ok(())
+    }
+
+    /// Sections 4.3 and 7.1.3.
+    fn item_in(&self, publish: &Element, node: &Node) -> Result<PubsubItem, StanzaError> {
+        let bad = |specific| Err(error(Condition::BadRequest, specific));
+        let needs_payload = node.config.is_set(Field::DeliverPayloads);
+        let mut items = publish.elements();
+        let item = items.next();
+        let mut payloads = item.into_iter().flat_map(Element::elements);
+        let payload = payloads.next();
+        let id = item.and_then(|item| item.attribute("id")).filter(|id| !id.is_empty());
+        match (item, node.config.is_set(Field::PersistItems)) {
+            _ if items.next().is_some() => {
+                return Err(error(Condition::NotAllowed, "max-items-exceeded")
+                    .with_text("a request publishes one item"));
+            }
+            (Some(item), _) if item.name() != "item" || payloads.next().is_some() => {
+                return bad("invalid-payload");
+            }
+            (None, true) => return bad("item-required"),
+            (Some(_), false) if !needs_payload => return bad("item-forbidden"),
+            _ if needs_payload && payload.is_none() => return bad("payload-required"),
+            _ => {}
+        }
+        if id.is_some_and(|id| id.len() > NAME_BYTES) {
+            return Err(StanzaError::not_acceptable()
+                .with_text(format!("the id of an item has at most {NAME_BYTES} bytes")));
+        }
+        let item = self.new_item(id.map_or_else(random_id, str::to_owned), payload);
+        let most = node.config.number(Field::MaxPayloadSize).min(self.limits.item_bytes.into());
+        if item.payload.len() as u64 > most {
+            self.router.metrics.refused(Bound::ItemBytes);
+            return Err(error(Condition::NotAcceptable, "payload-too-big")
+                .with_text(format!("a payload has at most {most} bytes")));
+        }
+        Ok(item)
+    }
+
+    pub(in crate::pubsub) fn new_item(&self, id: String, payload: Option<&Element>) -> PubsubItem {
+        PubsubItem::new(
+            id,
+            self.from.bare_str(),
+            payload.map(Element::to_xml).unwrap_or_default().into(),
+            self.time,
+        )
+    }
+
+    pub(super) async fn retract(&mut self, retract: &Element) -> IqResult {
+        let (node, rights) = self.existing(retract).await?;
+        let ids: Option<BTreeSet<&str>> =
+            retract.elements().map(|item| item.attribute("id").filter(|id| !id.is_empty())).collect();
+        let ids =
+            ids.filter(|ids| !ids.is_empty()).ok_or_else(|| error(Condition::BadRequest, "item-required"))?;
+        let ids: Vec<String> = ids.into_iter().map(str::to_owned).collect();
+        if !rights.may_publish() {
+            return Err(StanzaError::forbidden());
+        }
+        if node.max_items() == 0 {
+            return Err(unsupported("persistent-items"));
+        }
+        let stored = self.stored(&node, &ids).await?;
+        if stored.len() < ids.len() {
+            return Err(StanzaError::item_not_found().with_text("there is no such item"));
+        }
+        if !rights.may_moderate() {
+            self.check_all_own(&stored)?;
+        }
+        let change = NodeChange { retract: ids, ..node.change(&self.limits) };
+        self.commit_all(
+            vec![(node, change)],
+            retract.attribute("notify").and_then(forms::parse_boolean) == Some(true),
+        )
+        .await?;
+        Ok(None)
+    }
+
+    /// Without their payloads.
+    pub(super) async fn stored(&self, node: &Node, ids: &[String]) -> Result<Vec<PubsubItem>, StanzaError> {
+        self.router
+            .store
+            .pubsub()
+            .find_items(ItemFilter { ids: Some(ids), with_payloads: false, ..node.items(self.time) })
+            .await
+            .map_err(away)
+    }
+
+    fn check_all_own(&self, items: &[PubsubItem]) -> Result<(), StanzaError> {
+        match items.iter().all(|item| item.publisher == self.from.bare_str()) {
+            true => Ok(()),
+            false => Err(StanzaError::forbidden().with_text("the item is somebody else's")),
+        }
+    }
+}

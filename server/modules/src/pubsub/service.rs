@@ -1,0 +1,81 @@
+//! The service `pubsub.DOMAIN` (XEP-0060). Its nodes are in `server/modules/src/pubsub`, as are those of accounts.
+
+use std::sync::Arc;
+
+use cluster::LostSession;
+use meerkat_config::PUBSUB_LABEL;
+use meerkat_router::Router;
+use meerkat_router::hooks::registry::{Module, RegistryBuilder, Service};
+use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult, OnReceived, OnSession, RoutedStanza, Verdict};
+use meerkat_router::session::Session;
+use xmpp_core::ns;
+
+use super::maintenance::PubsubHooks;
+use crate::pubsub::{Pubsub, Request};
+
+pub struct PubsubService {
+    pub pubsub: Arc<Pubsub>,
+    pub enabled: bool,
+}
+
+impl Module for PubsubService {
+    fn name(&self) -> &'static str {
+        "pubsub"
+    }
+
+    /// The hooks are there without the service too: accounts have nodes, and other servers may have the service.
+    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
+        host.on_pubsub(Box::new(PubsubHooks(self.pubsub.clone())));
+        host.on_account_removal(Arc::new(PubsubHooks(self.pubsub.clone())));
+        host.on_session(self.clone());
+        if self.enabled {
+            let iq = [ns::PUBSUB, ns::PUBSUB_OWNER, ns::DISCO_INFO, ns::DISCO_ITEMS]
+                .map(|namespace| (namespace, self.clone() as _));
+            host.service(
+                PUBSUB_LABEL,
+                Service {
+                    name: "PubSub",
+                    iq: iq.into_iter().collect(),
+                    message: Some(self),
+                    ..Service::default()
+                },
+            );
+        }
+    }
+}
+
+impl AnswerIq for PubsubService {
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
+        Answer::later(Request::answer_iq(&self.pubsub, iq, router))
+    }
+}
+
+impl OnReceived for PubsubService {
+    fn on_received<'a>(
+        &'a self,
+        routed: &'a mut RoutedStanza,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, Verdict> {
+        Request::answer_approval(&self.pubsub, routed, router).unwrap_or(Answer::Now(Verdict::Pass))
+    }
+}
+
+impl OnSession for PubsubService {
+    fn on_node_down<'a>(&'a self, _: &'a [LostSession], router: &'a Arc<Router>) -> Answer<'a, ()> {
+        self.pubsub.recover(router);
+        Answer::Now(())
+    }
+
+    fn on_transfer_out(&self, session: &Session) -> Option<String> {
+        self.pubsub.carry(session)
+    }
+
+    fn on_transfer_in(&self, session: &Arc<Session>, known: Option<&str>, router: &Arc<Router>) {
+        self.pubsub.resume(session, known, router);
+    }
+
+    fn on_ended<'a>(&'a self, session: &'a Arc<Session>, _: &'a Arc<Router>) -> Answer<'a, ()> {
+        self.pubsub.forget_session(session);
+        Answer::Now(())
+    }
+}

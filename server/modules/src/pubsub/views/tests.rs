@@ -1,0 +1,48 @@
+use meerkat_storage::{Items, Store, Users, Write};
+use xmpp_core::{BareJid, ns};
+
+use super::{avatar, bookmarks};
+use crate::testing::TestServer;
+
+#[tokio::test(start_paused = true)]
+async fn bookmarks_and_photos_of_earlier_releases_are_converted_once() {
+    let server = TestServer::new().await;
+    server.account("juliet@example.com").await;
+    let account = server.store.account(&BareJid::parse("juliet@example.com").expect("an address")).await;
+    let owner = account.expect("a store").expect("an account").number;
+    let mut juliet = server.bind("juliet@example.com/balcony").await;
+    for ((collection, key), old, node, moved, rest) in [
+        (
+            bookmarks::OLD_PLACE,
+            "<storage xmlns='storage:bookmarks'><conference jid='a@b'/><url url='c'/></storage>",
+            ns::BOOKMARKS,
+            "a@b",
+            "<url",
+        ),
+        (
+            avatar::OLD_PLACE,
+            "<vCard xmlns='vcard-temp'><FN>J</FN><PHOTO><BINVAL>YWJj</BINVAL></PHOTO></vCard>",
+            ns::AVATAR_DATA,
+            "YWJj",
+            "<FN>",
+        ),
+    ] {
+        // The first is as it is kept during an upgrade, after a client has removed it from its node.
+        for (end, is_converted) in [("\n", false), ("", true)] {
+            let write = Write::SetItem {
+                owner,
+                collection: collection.into(),
+                key: key.into(),
+                value: format!("{old}{end}").into(),
+                limit_bytes: 999,
+            };
+            server.store.write(write).await.expect("writes");
+            let items = juliet
+                .ask("get", None, &format!("<pubsub xmlns='{}'><items node='{node}'/></pubsub>", ns::PUBSUB))
+                .await;
+            assert_eq!(items.contains(moved), is_converted, "{items}");
+        }
+        let left = format!("{:?}", server.store.item(owner, collection, key).await);
+        assert!(left.contains(rest) && !left.contains(moved), "{left}");
+    }
+}

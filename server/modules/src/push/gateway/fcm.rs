@@ -1,0 +1,131 @@
+//! Google's push service, version 1 of its API, with an access token that a service account is given (RFC 7523).
+
+use std::sync::atomic::{AtomicU64, Ordering};
+
+use aws_lc_rs::rand::SystemRandom;
+use aws_lc_rs::signature::{RSA_PKCS1_SHA256, RsaKeyPair};
+use base64::Engine;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use hyper::Request;
+use meerkat_net::http_client::{FORM, form};
+use serde::Deserialize;
+use serde_json::{Value, json};
+use tokio::sync::Mutex;
+
+use super::{Outcome, Priority, Sender, Summary, TOKEN_SECONDS, WakeUp, failed, pkcs8};
+
+/// A token that could not be had is asked for again after so many seconds.
+const AGAIN_SECONDS: u64 = 4;
+
+pub struct Fcm {
+    account: ServiceAccount,
+    key: RsaKeyPair,
+    url: String,
+    /// With the time until which it is used. Held while it is fetched, so that many wake-ups make one request.
+    token: Mutex<(Result<String, Outcome>, u64)>,
+    /// The earliest time at which a rejected token is replaced again.
+    next_renewal: AtomicU64,
+}
+
+#[derive(Deserialize)]
+struct ServiceAccount {
+    project_id: String,
+    client_email: String,
+    private_key: String,
+    token_uri: String,
+}
+
+impl Fcm {
+    pub(super) fn new(settings: &meerkat_config::Fcm, json: &str) -> Result<Fcm, String> {
+        let account: ServiceAccount =
+            serde_json::from_str(json).map_err(|error| format!("it is no service account: {error}"))?;
+        let key = RsaKeyPair::from_pkcs8(pkcs8(&account.private_key)?.secret_pkcs8_der())
+            .map_err(|_| "private_key is no key of RSA")?;
+        let base = settings.url.as_ref().map_or("https://fcm.googleapis.com", |url| url.base());
+        Ok(Fcm {
+            url: format!("{base}/v1/projects/{}/messages:send", account.project_id),
+            account,
+            key,
+            token: Mutex::new((Ok(String::new()), 0)),
+            next_renewal: AtomicU64::new(0),
+        })
+    }
+
+    pub(super) async fn send(
+        &self,
+        sender: &Sender,
+        device: &str,
+        node: &str,
+        summary: &Summary,
+        now: u64,
+    ) -> Result<(), Outcome> {
+        // All values of `data` are texts.
+        let mut data = json!(summary);
+        (data["count"], data["account"]) = (summary.count.to_string().into(), node.into());
+        let priority = if summary.priority == Priority::Silent { "normal" } else { "high" };
+        let android = json!({ "priority": priority, "ttl": format!("{}s", summary.lifetime()) });
+        let body = json!({ "message": { "token": device, "data": data, "android": android } }).to_string();
+        let mut sent = self.post(sender, &body, now).await;
+        // Google can revoke a token before it expires. The notification is sent again with a new one.
+        if sent.as_ref().is_err_and(|outcome| outcome.status == Some(401)) {
+            self.discard_token(now).await;
+            sent = self.post(sender, &body, now).await;
+        }
+        if let Err(Outcome { result: WakeUp::Refused, .. }) = sent {
+            let until = &mut self.token.lock().await.1;
+            *until = (now + AGAIN_SECONDS).min(*until);
+        }
+        sent
+    }
+
+    async fn post(&self, sender: &Sender, body: &str, now: u64) -> Result<(), Outcome> {
+        let head = Request::post(&self.url)
+            .header("authorization", format!("Bearer {}", self.token(sender, now).await?))
+            .header("content-type", "application/json");
+        // A wrong project is a 404 too, and is not to cost everybody's registration.
+        sender.post(head, body.into(), |_, answer| answer.contains("UNREGISTERED")).await.map(drop)
+    }
+
+    /// A burst of rejected requests causes one request for a token.
+    async fn discard_token(&self, now: u64) {
+        let mut token = self.token.lock().await;
+        if self.next_renewal.load(Ordering::Relaxed) <= now {
+            self.next_renewal.store(now + AGAIN_SECONDS, Ordering::Relaxed);
+            token.1 = 0;
+        }
+    }
+
+    async fn token(&self, sender: &Sender, now: u64) -> Result<String, Outcome> {
+        let mut token = self.token.lock().await;
+        if token.1 <= now {
+            token.0 = self.fetch_token(sender, now).await;
+            token.1 = now + if token.0.is_ok() { TOKEN_SECONDS } else { AGAIN_SECONDS };
+        }
+        token.0.clone()
+    }
+
+    async fn fetch_token(&self, sender: &Sender, now: u64) -> Result<String, Outcome> {
+        let scope = "https://www.googleapis.com/auth/firebase.messaging";
+        let ServiceAccount { client_email, token_uri, .. } = &self.account;
+        let claims = json!({ "iss": client_email, "scope": scope, "aud": token_uri, "iat": now, "exp": now + TOKEN_SECONDS });
+        // Signed here: without a parser of its own the library of the other tokens takes no RSA key in PKCS #8.
+        let signed = [json!({ "alg": "RS256", "typ": "JWT" }), claims]
+            .map(|part| URL_SAFE_NO_PAD.encode(part.to_string()))
+            .join(".");
+        let mut signature = vec![0; self.key.public_modulus_len()];
+        self.key
+            .sign(&RSA_PKCS1_SHA256, &SystemRandom::new(), signed.as_bytes(), &mut signature)
+            .map_err(failed)?;
+        let assertion = format!("{signed}.{}", URL_SAFE_NO_PAD.encode(signature));
+        let body =
+            form(&[("grant_type", "urn:ietf:params:oauth:grant-type:jwt-bearer"), ("assertion", &assertion)]);
+        let answer = sender
+            .post(Request::post(token_uri).header("content-type", FORM), body.into(), |_, _| false)
+            .await?;
+        let answer: Value = serde_json::from_str(&answer).map_err(failed)?;
+        answer["access_token"]
+            .as_str()
+            .map(str::to_owned)
+            .ok_or_else(|| failed("the answer has no access_token"))
+    }
+}

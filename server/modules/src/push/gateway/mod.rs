@@ -1,0 +1,177 @@
+//! This server's own push service: WebPush, which UnifiedPush is too, and with the operator's keys APNs and FCM.
+
+mod apns;
+mod fcm;
+mod retry_after;
+pub mod webpush;
+
+use std::path::Path;
+use std::sync::OnceLock;
+use std::time::Duration;
+
+use hyper::StatusCode;
+use hyper::http::request;
+use meerkat_base::time::Clock;
+use meerkat_net::http_client::{HttpClient, HttpError, Reach};
+use meerkat_storage::push::{Endpoint, GatewayNode};
+use meerkat_telemetry::push::WakeUp;
+use rustls_pki_types::PrivatePkcs8KeyDer;
+use tokio::sync::Semaphore;
+
+use super::send::{Outcome, Summary};
+use super::summary::Priority;
+
+const PATIENCE: Duration = Duration::from_secs(10);
+/// Google asks for these pauses before a retry: at least, and after status 429 without `Retry-After`.
+const SHORTEST_RETRY: Duration = Duration::from_secs(10);
+const THROTTLED_RETRY: Duration = Duration::from_secs(60);
+const ANSWER_BYTES: usize = 4_096;
+/// Requests under way to the endpoints that accounts name, and as many to Apple and Google.
+const REQUESTS: usize = 1_024;
+/// Their tokens last an hour, and Apple refuses new ones more often than every twenty minutes.
+const TOKEN_SECONDS: u64 = 2_400;
+
+pub struct Gateway {
+    pub web: webpush::WebPush,
+    pub apns: Option<apns::Apns>,
+    pub fcm: Option<fcm::Fcm>,
+    to_anybody: Sender,
+    to_vendors: Sender,
+    clock: Clock,
+}
+
+type NewClient = fn(Reach, Option<&Path>, Duration) -> Result<HttpClient, HttpError>;
+
+struct Sender {
+    new_client: NewClient,
+    reach: Reach,
+    clock: Clock,
+    /// With the system's authorities it is made at its first use: they take time and memory, and many servers wake nobody.
+    client: OnceLock<Option<HttpClient>>,
+    turns: Semaphore,
+}
+
+impl Gateway {
+    /// The error names the key of the configuration.
+    pub fn new(settings: &meerkat_config::Push, vapid_key: &[u8], clock: Clock) -> Result<Gateway, String> {
+        let reach = if settings.private_addresses { Reach::Any } else { Reach::Public };
+        let apns = settings
+            .apns
+            .key
+            .as_ref()
+            .map(|file| from_file("apns.key", file, |text| apns::Apns::new(&settings.apns, text)));
+        let fcm =
+            settings.fcm.service_account.as_ref().map(|file| {
+                from_file("fcm.service_account", file, |text| fcm::Fcm::new(&settings.fcm, text))
+            });
+        Ok(Gateway {
+            web: webpush::WebPush::new(vapid_key, reach)?,
+            apns: apns.transpose()?,
+            fcm: fcm.transpose()?,
+            to_anybody: Sender::new(HttpClient::reaching, reach, settings.ca.as_deref(), clock)?,
+            // Apple treats a burst of new connections as an attack.
+            to_vendors: Sender::new(HttpClient::http2_only, Reach::Any, settings.ca.as_deref(), clock)?,
+            clock,
+        })
+    }
+
+    pub(super) async fn send(
+        &self,
+        GatewayNode { node, endpoint }: &GatewayNode,
+        summary: &Summary,
+        domain: &str,
+    ) -> Outcome {
+        let now = self.clock.now() / 1000;
+        let sent = match (endpoint, &self.apns, &self.fcm) {
+            // A browser must show something for each push.
+            (Endpoint::Web { .. }, ..) if summary.priority == Priority::Silent => Ok(()),
+            (Endpoint::Web { url, p256dh, auth }, ..) => {
+                self.web.send(&self.to_anybody, [url, p256dh, auth], summary, domain, now).await
+            }
+            (Endpoint::Apns { token }, Some(apns), _) => {
+                apns.send(&self.to_vendors, token, node, summary, now).await
+            }
+            (Endpoint::Fcm { token }, _, Some(fcm)) => {
+                fcm.send(&self.to_vendors, token, node, summary, now).await
+            }
+            _ => Err(Outcome::new(WakeUp::Refused, "this node has no key for the device's service")),
+        };
+        sent.err().unwrap_or_else(|| Outcome::new(WakeUp::Sent, ""))
+    }
+}
+
+impl Sender {
+    fn new(
+        new_client: NewClient,
+        reach: Reach,
+        authorities: Option<&Path>,
+        clock: Clock,
+    ) -> Result<Sender, String> {
+        let client = match authorities {
+            Some(_) => Some(
+                new_client(reach, authorities, PATIENCE)
+                    .map_err(|error| format!("modules.push.ca: {error}"))?,
+            )
+            .into(),
+            None => OnceLock::new(),
+        };
+        Ok(Sender { new_client, reach, clock, client, turns: Semaphore::new(REQUESTS) })
+    }
+
+    /// `is_gone` reads the status and the body of a failure. No client learns of either.
+    async fn post(
+        &self,
+        head: request::Builder,
+        body: Vec<u8>,
+        is_gone: fn(u16, &str) -> bool,
+    ) -> Result<String, Outcome> {
+        let _turn = self.turns.acquire().await;
+        let client = self.client.get_or_init(|| (self.new_client)(self.reach, None, PATIENCE).ok()).as_ref();
+        let (response, answer) = client
+            .ok_or_else(|| failed("there is no TLS"))?
+            .exchange_with_headers(head, body.into(), ANSWER_BYTES)
+            .await
+            .map_err(failed)?;
+        let answer = String::from_utf8_lossy(&answer.unwrap_or_default()).into_owned();
+        let status = response.status;
+        let result = match status.as_u16() {
+            200..300 => return Ok(answer),
+            status if is_gone(status, &answer) => WakeUp::Gone,
+            400 | 401 | 403 | 404 => WakeUp::Refused,
+            _ => WakeUp::Failed,
+        };
+        let asked = retry_after::read(&response.headers, self.clock.now());
+        let default = if status == StatusCode::TOO_MANY_REQUESTS { THROTTLED_RETRY } else { SHORTEST_RETRY };
+        Err(Outcome {
+            status: Some(status.as_u16()),
+            retry_after: asked.unwrap_or(default).max(SHORTEST_RETRY),
+            ..Outcome::new(result, format!("{status}: {answer:.200}"))
+        })
+    }
+}
+
+impl Summary {
+    /// A push service keeps it for so many seconds.
+    fn lifetime(&self) -> u64 {
+        if self.priority == Priority::Call { 30 } else { 86_400 }
+    }
+}
+
+fn failed(why: impl ToString) -> Outcome {
+    Outcome { retry_after: SHORTEST_RETRY, ..Outcome::new(WakeUp::Failed, why) }
+}
+
+fn from_file<T>(key: &str, file: &Path, read: impl FnOnce(&str) -> Result<T, String>) -> Result<T, String> {
+    let bytes = std::fs::read(file).map_err(|error| error.to_string());
+    let text = bytes.and_then(|bytes| {
+        meerkat_base::text_encoding::decoded(&bytes).map_err(|line| format!("line {line} is not UTF-8"))
+    });
+    text.and_then(|text| read(&text)).map_err(|why| format!("modules.push.{key}: {}: {why}", file.display()))
+}
+
+fn pkcs8(pem: &str) -> Result<PrivatePkcs8KeyDer<'static>, String> {
+    match meerkat_net::tls::pem::private_key(pem.as_bytes()).map_err(|fault| format!("it {fault}"))? {
+        rustls_pki_types::PrivateKeyDer::Pkcs8(key) => Ok(key),
+        _ => Err("its key is not PKCS #8; convert it with `openssl pkcs8 -topk8 -nocrypt`".to_owned()),
+    }
+}

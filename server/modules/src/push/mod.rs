@@ -1,0 +1,254 @@
+//! Push notifications (XEP-0357; docs/development/design/clients.md) for devices that are offline or do not respond.
+//!
+//! ```text
+//! a delivered message, rooms/, or the store -> news.rs -> due.rs: waits, retries -> filter.rs -> send.rs
+//!                                                                          -> gateway/, or another service
+//! ```
+//!
+//! There is no second queue. Wake-ups that go with a node are found again in the messages that wait (`recover.rs`).
+
+mod filter;
+pub mod gateway;
+mod pending;
+mod read;
+mod recover;
+mod retractions;
+mod rooms;
+mod send;
+pub(crate) mod service;
+mod summary;
+#[cfg(test)]
+mod tests;
+pub(crate) mod tigase;
+
+use std::sync::Arc;
+
+use arc_swap::ArcSwap;
+use cluster::{Entry, SessionId};
+use meerkat_base::time::Millis;
+use meerkat_config::Config;
+use meerkat_router::Router;
+use meerkat_router::account_cache::AccountInfo;
+use meerkat_router::hooks::Delivered;
+use meerkat_router::session::Session;
+use meerkat_router::storable::forbids_storing;
+use meerkat_storage::MessageId;
+use meerkat_storage::push::PushDevice;
+use meerkat_telemetry::limit::Bound;
+use tokio::sync::Semaphore;
+use xmpp_core::{BareJid, Jid, Stanza, Type};
+
+use gateway::Gateway;
+use pending::{AllDue, Unacknowledged};
+use read::Read;
+pub use recover::Recovery;
+use retractions::Retractions;
+use rooms::RoomQueues;
+use summary::{News, Priority, Topic};
+
+/// Messages whose accounts are being looked up.
+const LOOK_UPS: usize = 4_096;
+
+pub struct Push {
+    config: Arc<ArcSwap<Config>>,
+    pub gateway: Gateway,
+    pub due: AllDue,
+    pub recovery: Recovery,
+    rooms: RoomQueues,
+    retractions: Retractions,
+    look_ups: Arc<Semaphore>,
+}
+
+impl Push {
+    pub fn new(config: Arc<ArcSwap<Config>>, gateway: Gateway) -> Push {
+        Push {
+            config,
+            gateway,
+            due: AllDue::default(),
+            recovery: Recovery::default(),
+            rooms: RoomQueues::default(),
+            retractions: Retractions::default(),
+            look_ups: Arc::new(Semaphore::new(LOOK_UPS)),
+        }
+    }
+
+    /// Called on each node that has sessions of either side, and where the message came in. A device's own node answers for it.
+    /// For one without a session that of the account's first does, which sees the message being read.
+    pub fn handle_delivered(self: &Arc<Self>, delivered: &Delivered<'_>, router: &Arc<Router>) {
+        let stanza = delivered.stanza;
+        let sessions = delivered.recipient.sessions;
+        if router.metrics.push.due.value() > 0 {
+            self.cancel_if_read(delivered, router);
+        }
+        let Some((account, original)) = delivered.recipient.with_push.zip(delivered.original) else { return };
+        self.retractions.record(stanza, router.now());
+        let Some(mut news) = News::of(stanza, delivered.saved, delivered.time) else { return };
+        let local = |entry: &Entry| router.sessions.find(entry.session);
+        for device in account.push.iter().filter(|device| is_for(device, stanza)) {
+            let own = session_of(device, sessions);
+            // Only the sessions that were given such a message will ever see it.
+            if forbids_storing(stanza) && !delivered.given.iter().any(|given| device.has_session(&given.jid))
+            {
+                continue;
+            }
+            if !own
+                .or(sessions.first())
+                .map_or(delivered.entered_here, |entry| entry.session.node == router.node())
+            {
+                continue;
+            }
+            if stanza.type_ == Type::Groupchat {
+                // A room of another server. The session's directed presence names its nick there.
+                let directed = own.and_then(local).map(|session| session.directed()).unwrap_or_default();
+                let address =
+                    directed.iter().find(|to| to.is_full() && to.bare_str() == news.from.bare_str());
+                if address == Some(&news.from) {
+                    self.due.mark_read(&account.jid, &news.from.bare(), true, Read::All);
+                    continue;
+                }
+                news.nick = address.and_then(Jid::resource).map(str::to_owned);
+            }
+            news.grace = self.grace(&news, sessions, own.map(|own| own.session), router);
+            let given = own
+                .and_then(local)
+                .filter(|session| session.is_connected())
+                .map(|session| Unacknowledged { session, delivery: original.clone() });
+            if given.as_ref().is_none_or(Unacknowledged::is_open) {
+                self.add(account, device, &news, given, router);
+            }
+        }
+    }
+
+    /// The sender may have read the conversation in which its other devices are about to be notified.
+    fn cancel_if_read(&self, delivered: &Delivered<'_>, router: &Router) {
+        let stanza = delivered.stanza;
+        let Some(((id, reader), peer)) = delivered.sender.session.zip(stanza.to.as_ref()) else { return };
+        // Spares the messages of accounts without push the lock.
+        let lacks_push =
+            |session: Arc<Session>| session.info.load().as_ref().is_some_and(|own| own.push.is_empty());
+        if !router.sessions.find(id).is_some_and(lacks_push)
+            && let Some(read) = Read::of(stanza)
+        {
+            self.due.mark_read(&reader.bare(), &peer.bare(), stanza.type_ == Type::Groupchat, read);
+        }
+    }
+
+    /// This node answers for all devices of these accounts, wherever they are.
+    pub fn handle_unattended(
+        self: &Arc<Self>,
+        message: &Stanza,
+        saved: Option<MessageId>,
+        accounts: Vec<BareJid>,
+        router: &Arc<Router>,
+    ) {
+        self.retractions.record(message, router.now());
+        let news = News::of(message, saved, router.now());
+        let Some(news) = news.filter(|news| news.priority() > Priority::Silent) else { return };
+        let Ok(turn) = self.look_ups.clone().try_acquire_owned() else {
+            router.metrics.refused(Bound::Due);
+            return self.recovery.after_overflow();
+        };
+        let (push, message, router) = (self.clone(), message.clone(), router.clone());
+        tokio::spawn(async move {
+            for jid in accounts.iter().filter(|jid| router.is_served(jid.domain())) {
+                match router.accounts.find(jid).get().await {
+                    Ok(Some(account)) => {
+                        let gets_it = |device: &PushDevice| {
+                            !forbids_storing(&message)
+                                || session_of(device, &router.cluster.find(jid)).is_some()
+                        };
+                        for device in
+                            account.push.iter().filter(|device| is_for(device, &message) && gets_it(device))
+                        {
+                            push.add_unless_connected(&account, device, &news, &router);
+                        }
+                    }
+                    Ok(None) => {}
+                    Err(_) => push.recovery.after_overflow(),
+                }
+            }
+            drop(turn);
+        });
+    }
+
+    /// Asks the app of a hibernating session to resume it, by a silent notification.
+    pub fn keep_alive(self: &Arc<Self>, session: &Session, router: &Arc<Router>) {
+        if let Ok(domain) = Jid::new(None, session.jid.domain(), None) {
+            self.add_for_hibernating(session, &News::new(domain, Topic::KeepAlive, router.now()), router);
+        }
+    }
+
+    /// An IQ waits for a hibernating session, which its sender believes to be online.
+    pub fn handle_held_iq(self: &Arc<Self>, session: &Session, iq: &Stanza, router: &Arc<Router>) {
+        if let Some(news) = News::of(iq, None, router.now()) {
+            self.add_for_hibernating(session, &news, router);
+        }
+    }
+
+    fn add_for_hibernating(self: &Arc<Self>, session: &Session, news: &News, router: &Arc<Router>) {
+        let Some(account) = session.info.load_full() else { return };
+        for device in account.push.iter().filter(|device| device.has_session(&session.jid)) {
+            self.add(&account, device, news, None, router);
+        }
+    }
+
+    /// False: the device is connected to this node. A connection to another node is noticed before sending.
+    fn add_unless_connected(
+        self: &Arc<Self>,
+        account: &AccountInfo,
+        device: &PushDevice,
+        news: &News,
+        router: &Arc<Router>,
+    ) -> bool {
+        let sessions = router.cluster.find(&account.jid);
+        let grace = match session_of(device, &sessions).map(|entry| entry.session) {
+            // It may be connected now, and have left with the message when the grace period ends.
+            Some(own) if own.node != router.node() => 0,
+            Some(own) if router.sessions.find(own).is_some_and(|own| own.is_connected()) => return false,
+            own => self.grace(news, &sessions, own, router),
+        };
+        self.add(account, device, &News { grace, ..news.clone() }, None, router);
+        true
+    }
+
+    /// The time that another active client of the account gets to show the message first.
+    fn grace(&self, news: &News, sessions: &[Entry], own: Option<SessionId>, router: &Router) -> Millis {
+        let mut others = sessions
+            .iter()
+            .filter(|entry| Some(entry.session) != own)
+            .filter_map(|entry| router.sessions.find(entry.session));
+        let waits = news.priority() < Priority::Call
+            && others
+                .any(|other| other.is_connected() && other.is_available() && !other.control.is_inactive());
+        if waits { Millis::from(self.config.load().modules.push.grace_seconds) * 1000 } else { 0 }
+    }
+
+    fn is_full(&self, router: &Router) -> bool {
+        router.metrics.push.due.value() >= self.config.load().modules.push.due.into()
+    }
+
+    fn add(
+        self: &Arc<Self>,
+        account: &AccountInfo,
+        device: &PushDevice,
+        news: &News,
+        given: Option<Unacknowledged>,
+        router: &Arc<Router>,
+    ) {
+        // A local room has notified the member that it forwards a mention to.
+        let is_repeated = news.topic == Topic::ForwardedMention && router.has_rooms_at(news.from.domain());
+        let is_denied = news.is_denied_by(account);
+        if news.from.bare() != account.jid && !is_denied && !account.banned && !is_repeated {
+            pending::add(self, &account.jid, device.registration, news.clone(), given, router);
+        }
+    }
+}
+
+fn session_of<'a>(device: &PushDevice, sessions: &'a [Entry]) -> Option<&'a Entry> {
+    sessions.iter().find(|entry| device.has_session(&entry.jid))
+}
+
+/// A room sends each session its own copy of a message, which concerns only that session's device.
+fn is_for(device: &PushDevice, message: &Stanza) -> bool {
+    message.type_ != Type::Groupchat || message.to.as_ref().is_some_and(|to| device.has_session(to))
+}

@@ -1,0 +1,234 @@
+//! Registrations that are due. Each has one entry and one task, however many messages come.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use ahash::HashMap;
+use meerkat_base::rate_limit::window::RateLimit;
+use meerkat_base::time::{DAY, Millis};
+use meerkat_router::Router;
+use meerkat_router::session::{Delivery, Session};
+use meerkat_telemetry::limit::Bound;
+use parking_lot::Mutex;
+use tokio::sync::Notify;
+use tokio::time::{sleep, timeout};
+use xmpp_core::BareJid;
+
+use super::Push;
+use super::read::Read;
+use super::send::{FIRST_RETRY, TryAgain};
+use super::summary::{News, Priority, Topic};
+
+/// Conversations that one entry tells apart.
+const CONVERSATIONS: usize = 32;
+/// A call waits no longer for a silent device.
+const RINGING: Millis = 2_000;
+/// Between two wake-ups of a device, so that a flood makes few.
+const BETWEEN: Duration = Duration::from_millis(100);
+const SILENT_EVERY: Duration = Duration::from_secs(900);
+const LONGEST_RETRY: Duration = Duration::from_secs(3_600);
+
+pub struct AllDue {
+    /// Its lock stands before that of a session's state.
+    by_account: Mutex<HashMap<BareJid, Vec<Due>>>,
+    silent: Mutex<RateLimit>,
+}
+
+#[derive(Default)]
+struct Due {
+    registration: u64,
+    news: Vec<News>,
+    /// The newest message, if the device was connected when that came.
+    given: Option<Unacknowledged>,
+    changed: Arc<Notify>,
+}
+
+pub struct Unacknowledged {
+    pub session: Arc<Session>,
+    pub delivery: Arc<Delivery>,
+}
+
+enum Next {
+    Wait(Millis),
+    Send(Vec<News>, Option<Unacknowledged>),
+    End,
+}
+
+pub fn add(
+    push: &Arc<Push>,
+    account: &BareJid,
+    registration: u64,
+    news: News,
+    given: Option<Unacknowledged>,
+    router: &Arc<Router>,
+) {
+    if news.topic == Topic::Update && (given.is_some() || !push.due.silent.lock().take(registration, 1)) {
+        return;
+    }
+    let mut all = push.due.by_account.lock();
+    if find(&mut all, account, registration).is_none() {
+        if push.is_full(router) {
+            router.metrics.refused(Bound::Due);
+            return push.recovery.after_overflow();
+        }
+        router.metrics.push.due.add(1);
+        let due = Due { registration, ..Due::default() };
+        tokio::spawn(run(push.clone(), account.clone(), registration, due.changed.clone(), router.clone()));
+        all.entry(account.clone()).or_default().push(due);
+    }
+    if let Some(due) = find(&mut all, account, registration) {
+        due.forget_acknowledged();
+        // The task of a connected device looks up in its own time.
+        if given.is_none() || news.priority() == Priority::Call {
+            due.changed.notify_one();
+        }
+        due.given = given;
+        due.join(news);
+    }
+}
+
+async fn run(
+    push: Arc<Push>,
+    account: BareJid,
+    registration: u64,
+    changed: Arc<Notify>,
+    router: Arc<Router>,
+) {
+    let mut pause = FIRST_RETRY;
+    loop {
+        let silence = Millis::from(push.config.load().modules.push.unacknowledged_seconds) * 1000;
+        match push.due.next(&account, registration, silence, router.now()) {
+            Next::End => return router.metrics.push.due.add(-1),
+            Next::Wait(millis) => _ = timeout(Duration::from_millis(millis), changed.notified()).await,
+            Next::Send(news, given) => {
+                let sent = Box::pin(push.wake(&account, registration, &news, given.as_ref(), &router)).await;
+                let Err(TryAgain(shortest)) = sent else {
+                    pause = FIRST_RETRY;
+                    sleep(BETWEEN).await;
+                    continue;
+                };
+                push.due.put_back(&account, registration, news, given);
+                // A new message is worth an earlier try, but not earlier than the service allows.
+                pause = pause.max(shortest);
+                sleep(with_jitter(shortest)).await;
+                let _ = timeout(with_jitter(pause - shortest), changed.notified()).await;
+                pause = LONGEST_RETRY.min(pause * 2);
+            }
+        }
+    }
+}
+
+impl Default for AllDue {
+    fn default() -> AllDue {
+        AllDue { by_account: Mutex::default(), silent: RateLimit::per(SILENT_EVERY).into() }
+    }
+}
+
+impl AllDue {
+    /// A session of the account has lost its connection: there is no acknowledgement to wait for any more.
+    pub fn hurry(&self, account: &BareJid) {
+        self.by_account.lock().get(account).into_iter().flatten().for_each(|due| due.changed.notify_one());
+    }
+
+    pub(super) fn mark_read(&self, account: &BareJid, peer: &BareJid, is_groupchat: bool, read: Read) {
+        let is_read = |news: &News| {
+            !news.is_mixed
+                && news.from.bare_str() == peer.as_str()
+                && news.is_groupchat() == is_groupchat
+                && read.covers(news)
+        };
+        self.by_account
+            .lock()
+            .get_mut(account)
+            .into_iter()
+            .flatten()
+            .for_each(|due| due.news.retain(|news| !is_read(news)));
+    }
+
+    pub(super) fn has(&self, account: &BareJid, registration: u64) -> bool {
+        find(&mut self.by_account.lock(), account, registration).is_some()
+    }
+
+    fn next(&self, account: &BareJid, registration: u64, silence: Millis, now: Millis) -> Next {
+        let mut all = self.by_account.lock();
+        let Some(due) = find(&mut all, account, registration) else { return Next::End };
+        due.forget_acknowledged();
+        due.news.retain(|news| news.time + DAY > now);
+        let heard = due
+            .given
+            .as_ref()
+            .filter(|given| given.session.is_connected())
+            .map(|given| given.session.last_heard());
+        let time = |news: &News| {
+            let silence = if news.priority() == Priority::Call { RINGING.min(silence) } else { silence };
+            heard.map_or(0, |heard| heard.max(news.time) + silence).max(if news.grace > 0 {
+                news.time + news.grace
+            } else {
+                0
+            })
+        };
+        match due.news.iter().map(time).min() {
+            Some(time) if time > now => Next::Wait(time - now),
+            Some(_) => Next::Send(std::mem::take(&mut due.news), due.given.take()),
+            None => {
+                let mut others = all.remove(account).unwrap_or_default();
+                others.retain(|due| due.registration != registration);
+                all.extend((!others.is_empty()).then(|| (account.clone(), others)));
+                Next::End
+            }
+        }
+    }
+
+    fn put_back(&self, account: &BareJid, registration: u64, news: Vec<News>, given: Option<Unacknowledged>) {
+        if let Some(due) = find(&mut self.by_account.lock(), account, registration) {
+            if due.news.is_empty() {
+                due.given = given;
+            }
+            std::mem::replace(&mut due.news, news).into_iter().for_each(|newer| due.join(newer));
+        }
+    }
+}
+
+impl Due {
+    fn join(&mut self, newer: News) {
+        let same = self.news.iter().position(|news| news.is_same_conversation(&newer));
+        let joined = match same.or((self.news.len() >= CONVERSATIONS).then_some(0)) {
+            Some(at) => self.news.remove(at).join(newer),
+            None => newer,
+        };
+        self.news.push(joined);
+    }
+
+    /// A device that has the newest message is not woken for older ones.
+    fn forget_acknowledged(&mut self) {
+        if self.given.take_if(|given| !given.is_open()).is_some() {
+            self.news.clear();
+        }
+    }
+}
+
+impl Unacknowledged {
+    pub fn is_open(&self) -> bool {
+        match self.delivery.saved {
+            None => !self.delivery.is_acknowledged(),
+            // A private message may still be in the room's queue for the session.
+            Some(id) if self.delivery.is_shared() && !self.session.was_delivered(id) => {
+                !self.delivery.is_acknowledged()
+            }
+            Some(id) => self.session.has_unacknowledged(id),
+        }
+    }
+}
+
+/// Adds up to a quarter, so that the devices of one outage are not all retried in the same moment.
+fn with_jitter(pause: Duration) -> Duration {
+    pause.mul_f64(1.0 + rand::random::<f64>() / 4.0)
+}
+
+fn find<'a>(
+    all: &'a mut HashMap<BareJid, Vec<Due>>,
+    account: &BareJid,
+    registration: u64,
+) -> Option<&'a mut Due> {
+    all.get_mut(account)?.iter_mut().find(|due| due.registration == registration)
+}

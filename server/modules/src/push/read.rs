@@ -1,0 +1,55 @@
+//! How far a user has read a conversation on another device. A notification for read messages is not sent.
+
+use std::hash::{DefaultHasher, Hash, Hasher};
+
+use smallvec::SmallVec;
+use xmpp_core::{Stanza, ns};
+
+use super::summary::{News, Priority, Topic};
+
+/// The origin id, and the stanza ids of a room and an account.
+const STABLE_IDS: usize = 3;
+
+/// Hashes of the ids by which a read marker may name a message (XEP-0333 section 4). An id can have any length.
+#[derive(Clone, Default)]
+pub struct MessageIds(SmallVec<[u64; 1 + STABLE_IDS]>);
+
+#[derive(Clone, Copy)]
+pub enum Read {
+    /// The user has replied.
+    All,
+    /// The user has sent a read marker for the id with this hash.
+    UpTo(u64),
+}
+
+impl MessageIds {
+    pub fn of(message: &Stanza) -> MessageIds {
+        let stable = message.payload.children().filter(|child| child.ns == ns::STANZA_ID).take(STABLE_IDS);
+        let stable = stable.filter_map(|child| child.element().attribute("id").map(hash));
+        MessageIds(message.id.as_deref().map(hash).into_iter().chain(stable).collect())
+    }
+}
+
+impl Read {
+    /// What a message proves about its own sender.
+    pub fn of(message: &Stanza) -> Option<Read> {
+        match Topic::of(message) {
+            Some(topic) if topic.priority() > Priority::Silent => Some(Read::All),
+            _ => Some(Read::UpTo(hash(message.payload.get("displayed", ns::CHAT_MARKERS)?.attribute("id")?))),
+        }
+    }
+
+    /// Whether the newest message that `news` stands for is read.
+    pub fn covers(self, news: &News) -> bool {
+        match self {
+            Read::All => true,
+            Read::UpTo(id) => news.ids.0.contains(&id) || news.priority() == Priority::Silent,
+        }
+    }
+}
+
+fn hash(id: &str) -> u64 {
+    let mut hasher = DefaultHasher::new();
+    id.hash(&mut hasher);
+    hasher.finish()
+}

@@ -1,0 +1,44 @@
+//! Keeps the text of retracted messages (XEP-0424) out of notifications that have not been sent yet.
+//!
+//! Such a text can be in a room's round, in a pending notification, or in one that waits for a retry. It is therefore
+//! removed at the last step. The check is by conversation: at worst a notification lacks the text of another message.
+
+use std::num::NonZeroUsize;
+
+use lru::LruCache;
+use meerkat_base::time::Millis;
+use meerkat_services::archive::reference::may_be_retraction;
+use parking_lot::Mutex;
+use xmpp_core::{BareJid, Stanza};
+
+use super::summary::News;
+
+/// Senders and rooms whose last retraction is remembered.
+const PEERS: NonZeroUsize = NonZeroUsize::new(16_384).expect("not zero");
+
+pub struct Retractions(Mutex<LruCache<BareJid, Millis>>);
+
+impl Default for Retractions {
+    fn default() -> Retractions {
+        let mut peers = LruCache::unbounded();
+        // Unlike `new`, this allocates nothing in advance.
+        peers.resize(PEERS);
+        Retractions(Mutex::new(peers))
+    }
+}
+
+impl Retractions {
+    /// Does nothing unless the message may be a retraction.
+    pub fn record(&self, message: &Stanza, now: Millis) {
+        if let Some(from) = message.from.as_ref().filter(|_| may_be_retraction(message)) {
+            self.0.lock().put(from.bare(), now);
+        }
+    }
+
+    pub fn remove_text(&self, news: &mut News) {
+        if news.body.is_some() && self.0.lock().peek(&news.from.bare()).is_some_and(|time| *time >= news.time)
+        {
+            news.body = None;
+        }
+    }
+}

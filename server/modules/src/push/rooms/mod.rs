@@ -1,0 +1,102 @@
+//! Fans a room's messages out to devices, off the room's task.
+//!
+//! A device with a session in the room is notified by that session's node, which sees its acknowledgements
+//! (`occupants.rs`). The other devices of members are notified by the room's owner node (`members.rs`). Either side only
+//! records a message in the room's next [`Round`]. One task per room and side processes a round at a limited pace, while
+//! further messages join the next.
+
+mod members;
+mod occupants;
+mod pace;
+mod round;
+
+use std::sync::Arc;
+
+use ahash::HashMap;
+use meerkat_router::Router;
+use parking_lot::Mutex;
+use tokio::sync::Semaphore;
+use xmpp_core::BareJid;
+
+use super::Push;
+use pace::Pace;
+use round::Round;
+
+/// Rounds that a node works on at one time.
+const ROUNDS: usize = 64;
+
+pub struct RoomQueues {
+    /// A room has an entry while its task runs. Lock order: after the replica's lock.
+    members: Mutex<HashMap<BareJid, Round>>,
+    occupants: Mutex<HashMap<BareJid, Round>>,
+    turns: Semaphore,
+}
+
+#[derive(Clone, Copy)]
+enum Side {
+    Members,
+    Occupants,
+}
+
+impl Default for RoomQueues {
+    fn default() -> RoomQueues {
+        RoomQueues { members: Mutex::default(), occupants: Mutex::default(), turns: Semaphore::new(ROUNDS) }
+    }
+}
+
+impl RoomQueues {
+    fn of(&self, side: Side) -> &Mutex<HashMap<BareJid, Round>> {
+        match side {
+            Side::Members => &self.members,
+            Side::Occupants => &self.occupants,
+        }
+    }
+}
+
+impl Push {
+    /// The room's next round. Starts the room's task if it has none.
+    fn round<'a>(
+        self: &Arc<Self>,
+        rounds: &'a mut HashMap<BareJid, Round>,
+        side: Side,
+        room: &BareJid,
+        router: &Arc<Router>,
+    ) -> &'a mut Round {
+        rounds.entry(room.clone()).or_insert_with(|| {
+            tokio::spawn(self.clone().run_rounds(side, room.clone(), router.clone()));
+            Round::default()
+        })
+    }
+
+    async fn run_rounds(self: Arc<Self>, side: Side, room: BareJid, router: Arc<Router>) {
+        loop {
+            let turn = self.rooms.turns.acquire().await;
+            let Some(round) = self.take_round(side, &room) else { return };
+            let mut pace = Pace::new();
+            match side {
+                Side::Members => self.notify_members(&round, &mut pace, &router).await,
+                Side::Occupants => self.notify_occupants(&round, &mut pace, &router).await,
+            }
+            if pace.dropped > 0 {
+                tracing::warn!(
+                    %room,
+                    recipients = pace.dropped,
+                    "dropped push notifications of a room: the database is unavailable or modules.push.due is reached"
+                );
+            }
+            let is_busy = round.count > 1;
+            drop((turn, round));
+            pace.finish(is_busy).await;
+        }
+    }
+
+    fn take_round(&self, side: Side, room: &BareJid) -> Option<Round> {
+        let mut rounds = self.rooms.of(side).lock();
+        let round = std::mem::take(rounds.get_mut(room)?);
+        if round.count == 0 {
+            rounds.remove(room);
+            return None;
+        }
+        Some(round)
+    }
+}

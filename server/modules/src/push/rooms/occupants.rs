@@ -1,0 +1,214 @@
+//! Notifies the devices whose session is in the room. Runs on the node of the session.
+
+use std::cell::LazyCell;
+use std::sync::Arc;
+
+use meerkat_router::Router;
+use meerkat_router::account_cache::AccountInfo;
+use meerkat_router::account_cache::privacy::Traffic;
+use meerkat_router::hooks::{OwnCopies, RoomBatch, RoomReader};
+use meerkat_router::session::{Delivery, Session};
+use xmpp_core::{BareJid, Jid, ns};
+
+use super::Side;
+use super::pace::Pace;
+use super::round::{Occupant, Round};
+use crate::push::Push;
+use crate::push::pending::Unacknowledged;
+use crate::push::read::Read;
+use crate::push::summary::{News, Priority};
+
+/// A message of a batch that deserves a notification, or a read marker. It is classified once for all readers.
+struct Relevant<'a> {
+    index: usize,
+    from: &'a Jid,
+    /// XEP-0421. It is the same for all nicks of an account.
+    occupant_id: Option<String>,
+    /// `All` for a message that deserves a notification.
+    read: Read,
+    /// The notable messages of the batch up to and including this one.
+    notable_so_far: u64,
+}
+
+/// What a batch means for one session.
+struct Reading<'a> {
+    reader: RoomReader<'a>,
+    /// How far the user has read, on any device.
+    read: Option<Read>,
+    /// The notable messages of the batch up to the user's own last one.
+    skipped: u64,
+    /// The index of the newest message to notify of.
+    newest: Option<usize>,
+    is_connected: bool,
+}
+
+impl Push {
+    /// Called on the replica's task, so the work per reader adds to the room's latency.
+    pub fn handle_room_delivery<'a>(
+        self: &Arc<Self>,
+        batch: &RoomBatch<'_>,
+        readers: &mut dyn Iterator<Item = RoomReader<'a>>,
+        copies: &mut OwnCopies,
+        router: &Arc<Router>,
+    ) {
+        let RoomBatch { room, deliveries } = *batch;
+        deliveries.iter().for_each(|delivery| self.retractions.record(&delivery.stanza, router.now()));
+        let relevant = LazyCell::new(|| classify(deliveries));
+        let reading = |reader: RoomReader<'a>| {
+            let account = reader.session.info.load();
+            let account = account.as_deref().filter(|account| has_push(account, reader.session))?;
+            Some(Reading::of(reader, account, &relevant))
+        };
+        let readings: Vec<_> = readers.filter_map(reading).collect();
+        self.mark_read(room, &readings);
+        if readings.iter().all(|reading| reading.newest.is_none()) {
+            return;
+        }
+        let mut rounds = self.rooms.occupants.lock();
+        let round = self.round(&mut rounds, Side::Occupants, room, router);
+        let first = round.count;
+        for delivery in deliveries {
+            News::of(&delivery.stanza, None, delivery.time).into_iter().for_each(|news| round.push(news));
+        }
+        for Reading { reader, skipped, newest, is_connected, .. } in &readings {
+            let Some(newest) = *newest else { continue };
+            let (session, start) = (reader.session, first + skipped);
+            let occupant = round.occupants.entry(session.id).or_insert_with(|| Occupant {
+                session: session.clone(),
+                address: reader.address.clone(),
+                id: reader.occupant_id.to_owned(),
+                unread: start..start,
+                given: None,
+            });
+            if occupant.given.take().is_some_and(|given| given.is_acknowledged()) {
+                occupant.unread.start = start;
+            }
+            occupant.unread.end = round.count;
+            if *is_connected {
+                let own = own_copy(&deliveries[newest]);
+                copies.insert(session.id, (newest, own.clone()));
+                occupant.given = Some(own);
+            }
+        }
+    }
+
+    /// Cancels the pending notifications of users who have read the room.
+    fn mark_read(&self, room: &BareJid, readings: &[Reading<'_>]) {
+        for Reading { reader, read, .. } in readings {
+            let Some(read) = *read else { continue };
+            self.due.mark_read(&reader.session.jid.bare(), room, true, read);
+            if let Some(round) = self.rooms.occupants.lock().get_mut(room)
+                && round.first_unread(read) == Some(round.count)
+            {
+                round.occupants.remove(&reader.session.id);
+            }
+        }
+    }
+
+    /// Notifies a connected device that does not acknowledge it. The room has notified those that are not connected.
+    pub fn handle_private_message(
+        self: &Arc<Self>,
+        session: &Arc<Session>,
+        delivery: &Delivery,
+        router: &Arc<Router>,
+    ) -> Option<Arc<Delivery>> {
+        let account = session.info.load_full().filter(|account| has_push(account, session))?;
+        self.retractions.record(&delivery.stanza, router.now());
+        let news = News::of(&delivery.stanza, delivery.saved, delivery.time)
+            .filter(|news| news.priority() > Priority::Silent && session.is_connected())?;
+        let own = own_copy(delivery);
+        self.add_for_session(&account, session, &news, Some(&own), router);
+        Some(own)
+    }
+
+    pub(super) async fn notify_occupants(
+        self: &Arc<Self>,
+        round: &Round,
+        pace: &mut Pace,
+        router: &Arc<Router>,
+    ) {
+        for Occupant { session, address, id, unread, given } in round.occupants.values() {
+            if given.as_ref().map_or(session.is_connected(), |given| given.is_acknowledged()) {
+                continue;
+            }
+            let jid = session.jid.bare();
+            let Some(account) = pace.find(&jid, router).await else { continue };
+            let Some(mut news) = round.news(unread, &account) else { continue };
+            (news.nick, news.occupant_id) = (address.resource().map(str::to_owned), Some(id.clone()));
+            let device = account.push.iter().find(|device| device.has_session(&session.jid));
+            let Some(registration) = device.map(|device| device.registration) else { continue };
+            if pace.wait_for_capacity(self, &jid, registration, router).await {
+                self.add_for_session(&account, session, &news, given.as_ref(), router);
+                if !session.is_connected() {
+                    pace.notified().await;
+                }
+            }
+        }
+    }
+
+    /// Queues a notification for the devices of a session in a room, unless it has received the message meanwhile.
+    fn add_for_session(
+        self: &Arc<Self>,
+        account: &AccountInfo,
+        session: &Arc<Session>,
+        news: &News,
+        given: Option<&Arc<Delivery>>,
+        router: &Arc<Router>,
+    ) {
+        let grace = self.grace(news, &router.cluster.find(&account.jid), Some(session.id), router);
+        let news = News { grace, ..news.clone() };
+        for device in account.push.iter().filter(|device| device.has_session(&session.jid)) {
+            let given =
+                given.map(|given| Unacknowledged { session: session.clone(), delivery: given.clone() });
+            if given.as_ref().map_or(!session.is_connected(), Unacknowledged::is_open) {
+                self.add(account, device, &news, given.filter(|_| session.is_connected()), router);
+            }
+        }
+    }
+}
+
+impl<'a> Reading<'a> {
+    fn of(reader: RoomReader<'a>, account: &AccountInfo, relevant: &[Relevant<'_>]) -> Reading<'a> {
+        let is_connected = reader.session.is_connected();
+        let mut reading = Reading { reader, read: None, skipped: 0, newest: None, is_connected };
+        for message in relevant.iter().rev() {
+            let is_own = message.from == reading.reader.address
+                || message.occupant_id.as_deref() == Some(reading.reader.occupant_id);
+            match (is_own, message.read) {
+                (true, Read::All) => {
+                    return Reading { read: Some(Read::All), skipped: message.notable_so_far, ..reading };
+                }
+                (true, marker) => reading.read = reading.read.or(Some(marker)),
+                (false, Read::All) if !account.denies(None, Traffic::Message, message.from) => {
+                    reading.newest = reading.newest.or(Some(message.index));
+                }
+                (false, _) => {}
+            }
+        }
+        reading
+    }
+}
+
+fn classify(deliveries: &[Arc<Delivery>]) -> Vec<Relevant<'_>> {
+    let (mut relevant, mut notable_so_far) = (Vec::new(), 0);
+    for (index, delivery) in deliveries.iter().enumerate() {
+        let stanza = &delivery.stanza;
+        let Some((from, read)) = stanza.from.as_ref().zip(Read::of(stanza)) else { continue };
+        notable_so_far += u64::from(matches!(read, Read::All));
+        let occupant_id = stanza.payload.get("occupant-id", ns::OCCUPANT_ID);
+        let occupant_id = occupant_id.and_then(|id| id.attribute("id").map(str::to_owned));
+        relevant.push(Relevant { index, from, occupant_id, read, notable_so_far });
+    }
+    relevant
+}
+
+fn has_push(account: &AccountInfo, session: &Session) -> bool {
+    account.push.iter().any(|device| device.has_session(&session.jid))
+}
+
+/// All sessions share a room's delivery, which therefore cannot tell who has acknowledged it.
+fn own_copy(shared: &Delivery) -> Arc<Delivery> {
+    let mut own = Delivery::shared(shared.stanza.clone(), shared.time, shared.addressing);
+    (own.saved, own.copy) = (shared.saved, shared.copy);
+    Arc::new(own)
+}

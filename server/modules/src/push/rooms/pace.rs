@@ -1,0 +1,127 @@
+//! Spreads a round's work over time, so that push takes a small share of a node however busy a room is.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use meerkat_router::Router;
+use meerkat_router::account_cache::AccountInfo;
+use meerkat_telemetry::limit::Bound;
+use tokio::time::{Instant, sleep};
+use xmpp_core::BareJid;
+
+use crate::push::Push;
+
+/// A round pauses this long for each notification and each account, so that it sends at most 250 notifications a second.
+const PER_NOTIFICATION: Duration = Duration::from_millis(4);
+const PER_ACCOUNT: Duration = Duration::from_micros(50);
+const SHORTEST_PAUSE: Duration = Duration::from_millis(20);
+/// In a busy room the pause between rounds is this many times as long as a round.
+const BUSY_PAUSE_FACTOR: u32 = 3;
+const LONGEST_BUSY_PAUSE: Duration = Duration::from_secs(15);
+/// A round waits this long in all for the database, or for room in the queue of due devices.
+const TIMEOUT: Duration = Duration::from_secs(600);
+const RETRY: Duration = Duration::from_secs(1);
+
+pub struct Pace {
+    spent: Duration,
+    /// The part of `spent` that has not been slept yet.
+    owed: Duration,
+    deadline: Instant,
+    /// Accounts and devices that were not notified.
+    pub dropped: usize,
+}
+
+impl Pace {
+    pub fn new() -> Pace {
+        Pace { spent: Duration::ZERO, owed: Duration::ZERO, deadline: Instant::now() + TIMEOUT, dropped: 0 }
+    }
+
+    pub async fn notified(&mut self) {
+        self.spend(PER_NOTIFICATION).await;
+    }
+
+    /// Pauses before the next round. `is_busy`: messages arrive faster than rounds end. The devices know by now that
+    /// the room is active, and waking them without a break would only drain their batteries.
+    pub async fn finish(self, is_busy: bool) {
+        let busy =
+            if is_busy { LONGEST_BUSY_PAUSE.min(self.spent * BUSY_PAUSE_FACTOR) } else { Duration::ZERO };
+        if self.owed + busy >= PER_NOTIFICATION {
+            sleep(self.owed + busy).await;
+        }
+    }
+
+    async fn spend(&mut self, time: Duration) {
+        self.spent += time;
+        self.owed += time;
+        if self.owed >= SHORTEST_PAUSE {
+            sleep(std::mem::take(&mut self.owed)).await;
+        }
+    }
+
+    /// The account, if it is local and has a registration.
+    pub async fn find(&mut self, jid: &BareJid, router: &Router) -> Option<Arc<AccountInfo>> {
+        if !router.is_served(jid.domain()) {
+            return None;
+        }
+        self.spend(PER_ACCOUNT).await;
+        loop {
+            match router.accounts.find(jid).get().await {
+                Ok(account) => return account.filter(|account| !account.push.is_empty()),
+                Err(_) if self.wait().await => {}
+                Err(_) => return None,
+            }
+        }
+    }
+
+    /// Room messages are in no offline queue, where `recover.rs` would find them again: the round waits instead.
+    pub async fn wait_for_capacity(
+        &mut self,
+        push: &Push,
+        jid: &BareJid,
+        registration: u64,
+        router: &Router,
+    ) -> bool {
+        let is_full = || push.is_full(router) && !push.due.has(jid, registration);
+        if is_full() {
+            router.metrics.refused(Bound::Due);
+        }
+        while is_full() {
+            if !self.wait().await {
+                return false;
+            }
+        }
+        true
+    }
+
+    /// False: the round has waited too long, and this recipient is dropped.
+    async fn wait(&mut self) -> bool {
+        if Instant::now() >= self.deadline {
+            self.dropped += 1;
+            return false;
+        }
+        sleep(RETRY).await;
+        true
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    async fn seconds_of_round(notifications: usize, is_busy: bool) -> f64 {
+        let (began, mut pace) = (Instant::now(), Pace::new());
+        for _ in 0..notifications {
+            pace.notified().await;
+        }
+        pace.finish(is_busy).await;
+        began.elapsed().as_secs_f64()
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn only_a_large_and_busy_room_pauses_noticeably() {
+        assert_eq!(seconds_of_round(5, true).await, 0.08);
+        assert_eq!(seconds_of_round(1_000, false).await, 4.0);
+        assert_eq!(seconds_of_round(1_000, true).await, 16.0);
+        assert_eq!(seconds_of_round(10_000, true).await, 55.0);
+    }
+}

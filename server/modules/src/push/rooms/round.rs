@@ -1,0 +1,83 @@
+//! The messages of a room that share one notification per device.
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use ahash::HashMap;
+use cluster::SessionId;
+use meerkat_router::account_cache::AccountInfo;
+use meerkat_router::hooks::RoomMembers;
+use meerkat_router::session::{Delivery, Session};
+use xmpp_core::{BareJid, Jid};
+
+use crate::push::read::Read;
+use crate::push::summary::{EXCERPTS, News, least_important};
+
+/// The messages of one room since its last round began, and their recipients.
+#[derive(Default)]
+pub struct Round {
+    /// The newest messages with their numbers, which count from 0.
+    messages: VecDeque<(u64, News)>,
+    pub count: u64,
+    pub members: Option<Snapshot>,
+    /// Members that have written or read since: the number of their first unread message.
+    pub read: HashMap<BareJid, u64>,
+    pub mentioned: HashMap<BareJid, News>,
+    pub occupants: HashMap<SessionId, Occupant>,
+}
+
+pub struct Snapshot {
+    pub version: u64,
+    pub members: RoomMembers,
+    /// Messages have come since, which a session that was in the room then may not have lived to see.
+    pub is_stale: bool,
+}
+
+pub struct Occupant {
+    pub session: Arc<Session>,
+    pub address: Jid,
+    pub id: String,
+    pub unread: std::ops::Range<u64>,
+    /// Its own copy of the newest message, if it was connected when that came.
+    pub given: Option<Arc<Delivery>>,
+}
+
+impl Round {
+    pub fn push(&mut self, news: News) {
+        self.messages.push_back((self.count, news));
+        self.count += 1;
+        if self.messages.len() > EXCERPTS {
+            let has_mention =
+                |(_, news): &(u64, News)| news.excerpts.iter().any(|one| !one.mentioned.is_empty());
+            self.messages.remove(least_important(self.messages.iter().map(has_mention)));
+        }
+    }
+
+    pub fn mark_read(&mut self, account: BareJid, read: Read) {
+        if self.mentioned.get(&account).is_some_and(|mention| read.covers(mention)) {
+            self.mentioned.remove(&account);
+        }
+        if let Some(first_unread) = self.first_unread(read) {
+            let known = self.read.entry(account).or_default();
+            *known = first_unread.max(*known);
+        }
+    }
+
+    /// `None` if all messages of the round are unread.
+    pub fn first_unread(&self, read: Read) -> Option<u64> {
+        self.messages.iter().rfind(|(_, news)| read.covers(news)).map(|(number, _)| number + 1)
+    }
+
+    /// These messages as one, without those of blocked senders.
+    pub fn news(&self, unread: &std::ops::Range<u64>, account: &AccountInfo) -> Option<News> {
+        let kept = self.messages.iter().filter(|(number, _)| unread.contains(number)).map(|(_, news)| news);
+        let (blocked, allowed): (Vec<&News>, Vec<&News>) = kept.partition(|news| news.is_denied_by(account));
+        let (oldest, newest) = (*allowed.first()?, *allowed.last()?);
+        Some(News {
+            excerpts: allowed.iter().flat_map(|news| news.excerpts.iter().cloned()).collect(),
+            messages: unread.end - unread.start - blocked.len() as u64,
+            time: oldest.time,
+            ..newest.clone()
+        })
+    }
+}

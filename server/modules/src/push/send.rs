@@ -1,0 +1,244 @@
+//! One attempt to notify a device, and the consequences of the push service's answer.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use meerkat_base::time::Millis;
+use meerkat_config::PushContent;
+use meerkat_router::Router;
+use meerkat_router::account_cache::AccountInfo;
+use meerkat_router::federation::outbound::refused_by_policy;
+use meerkat_services::devices::push::change;
+use meerkat_storage::push::{Extensions, PushRecord, Registration};
+use meerkat_storage::{MessageId, StoreError};
+use meerkat_telemetry::push::WakeUp;
+use serde::Serialize;
+use xmpp_core::{BareJid, Condition, Element, ErrorType, Jid, Stanza, Type, forms, ns};
+
+use super::filter::Filter;
+use super::pending::Unacknowledged;
+use super::summary::{News, Priority, Topic, truncated};
+use super::{Push, session_of, tigase};
+
+/// Some push services treat a notification without a body as unimportant, and deliver it late or silently.
+const NEW_MESSAGE: &str = "New message";
+/// With a sender and as JSON they stay within one record of WebPush (RFC 8291 section 4).
+const BODY_CHARACTERS: usize = 300;
+/// A call whose notification is this late does not ring any more.
+const CALL_LIFETIME: Millis = 60_000;
+pub const FIRST_RETRY: Duration = Duration::from_secs(5);
+
+/// The data that a push service can read.
+#[derive(Serialize)]
+pub struct Summary {
+    pub count: u64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub sender: Option<BareJid>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub body: Option<String>,
+    #[serde(skip)]
+    pub priority: Priority,
+}
+
+#[derive(Clone)]
+pub struct Outcome {
+    pub result: WakeUp,
+    /// The reason for a failure, for the log.
+    pub why: String,
+    /// The HTTP status, if the service answered with one.
+    pub status: Option<u16>,
+    /// The shortest pause before another attempt.
+    pub retry_after: Duration,
+    /// An XMPP push service returned an error that is not of type `wait`.
+    pub is_rejection: bool,
+}
+
+/// The attempt is to be repeated, but not before this time has passed.
+pub struct TryAgain(pub Duration);
+
+impl Outcome {
+    pub fn new(result: WakeUp, why: impl ToString) -> Outcome {
+        Outcome { result, why: why.to_string(), status: None, retry_after: FIRST_RETRY, is_rejection: false }
+    }
+}
+
+impl From<StoreError> for TryAgain {
+    fn from(_: StoreError) -> TryAgain {
+        TryAgain(FIRST_RETRY)
+    }
+}
+
+impl Push {
+    pub(super) async fn wake(
+        &self,
+        jid: &BareJid,
+        id: u64,
+        news: &[News],
+        given: Option<&Unacknowledged>,
+        router: &Arc<Router>,
+    ) -> Result<(), TryAgain> {
+        let Some(account) = router.accounts.find(jid).get().await? else { return Ok(()) };
+        let Some(device) = account.push.iter().find(|device| device.registration == id) else {
+            return Ok(());
+        };
+        // A phone that is back, on whatever node, is left alone.
+        if let Some(session) = session_of(device, &router.cluster.find(jid)).map(|entry| entry.session)
+            && given.is_none_or(|silent| silent.session.id != session)
+            && router.is_connected(session).await
+        {
+            return Ok(());
+        }
+        let extensions = Extensions::read(&*router.store, account.number, id).await?;
+        let filter = Filter { account: &account, extensions: &extensions, router };
+        let Some((shown, summary)) = self.summarize(&filter, news).await? else { return Ok(()) };
+        let record = PushRecord::read(&*router.store, account.number).await?;
+        let Some(registration) = record.registrations.iter().find(|known| known.device.registration == id)
+        else {
+            return Ok(());
+        };
+        let outcome =
+            match record.endpoints.iter().find(|known| Some(&known.node) == registration.node.as_ref()) {
+                Some(node) => self.gateway.send(node, &summary, jid.domain()).await,
+                None => {
+                    let content = tigase::elements(&extensions, &shown, summary.count, summary.to_form());
+                    publish(registration, content, jid, router).await
+                }
+            };
+        let newest = news.iter().map(|news| news.id).max().unwrap_or_default();
+        let patience = Millis::from(self.config.load().modules.push.rejected_seconds) * 1000;
+        conclude(outcome, &account, registration, newest, patience, router).await
+    }
+
+    /// Returns the message to show, and the summary of all. `None`: all of them are muted.
+    async fn summarize(
+        &self,
+        filter: &Filter<'_>,
+        all: &[News],
+    ) -> Result<Option<(News, Summary)>, StoreError> {
+        let Filter { account, router, .. } = filter;
+        let mut wanted = Vec::new();
+        for news in all {
+            wanted.extend(filter.apply(news).await?);
+        }
+        // Room messages are not in the offline queue.
+        let in_rooms: u64 = wanted.iter().filter(|news| news.is_groupchat()).map(|news| news.messages).sum();
+        let Some(mut news) = wanted.into_iter().reduce(News::join) else { return Ok(None) };
+        self.retractions.remove_text(&mut news);
+        if news.topic == Topic::Call
+            && news.call.as_ref().is_some_and(|call| call.time + CALL_LIFETIME < router.now())
+        {
+            news.topic = Topic::MissedCall;
+        }
+        let count = (router.store.count_waiting(account.number).await? + in_rooms).max(news.messages);
+        let (content, priority) = (self.config.load().modules.push.content, news.priority());
+        let body = news.body.as_deref().filter(|_| content == PushContent::Body);
+        let body = body.or((priority > Priority::Silent).then_some(NEW_MESSAGE));
+        let summary = Summary {
+            count,
+            sender: (content != PushContent::Count).then(|| news.from.bare()),
+            body: body.map(|body| truncated(body, BODY_CHARACTERS).to_owned()),
+            priority,
+        };
+        Ok(Some((news, summary)))
+    }
+}
+
+impl Summary {
+    fn to_form(&self) -> Element {
+        let sender = self
+            .sender
+            .iter()
+            .map(|sender| forms::field("jid-single", "last-message-sender", "").child(forms::value(sender)));
+        forms::form("submit", "urn:xmpp:push:summary")
+            .child(forms::text_field("message-count", "", self.count))
+            .children(sender)
+            .children(self.body.iter().map(|body| forms::text_field("last-message-body", "", body)))
+    }
+}
+
+/// Counts the outcome, and records it in the registration. That ends if its service has rejected every notification
+/// for as long as `patience` (XEP-0357 section 7.1).
+async fn conclude(
+    outcome: Outcome,
+    account: &AccountInfo,
+    registration: &Registration,
+    newest: MessageId,
+    patience: Millis,
+    router: &Router,
+) -> Result<(), TryAgain> {
+    let (jid, service, why, now) = (&account.jid, &registration.service, outcome.why.as_str(), router.now());
+    let is_dead =
+        outcome.is_rejection && registration.rejected_since.is_some_and(|since| since + patience <= now);
+    let result = if is_dead { WakeUp::Gone } else { outcome.result };
+    router.metrics.push.wake_ups.of(result).add(1);
+    let is_it = |known: &Registration| known.device.registration == registration.device.registration;
+    let (woken, rejected_since) = match result {
+        WakeUp::Sent => (registration.woken.max(newest), None),
+        WakeUp::Gone => (registration.woken, registration.rejected_since),
+        _ => (registration.woken, registration.rejected_since.or(outcome.is_rejection.then_some(now))),
+    };
+    if (woken, rejected_since) != (registration.woken, registration.rejected_since) {
+        let update = |record: &mut PushRecord| {
+            for known in record.registrations.iter_mut().filter(|known| is_it(known)) {
+                (known.woken, known.rejected_since) = (known.woken.max(woken), rejected_since);
+            }
+        };
+        // If this fails, a crash notifies the device once more, or a dead registration ends later.
+        let _ = PushRecord::update(&*router.store, account.number, &update).await;
+    }
+    match result {
+        WakeUp::Sent => {}
+        WakeUp::Gone => {
+            tracing::info!(%jid, %service, why, "a push service knows a device no more");
+            change(router, jid, account.number, &|record| record.remove(is_it)).await?;
+        }
+        WakeUp::Refused => tracing::warn!(%jid, %service, why, "a push service refuses this server"),
+        WakeUp::Failed => {
+            tracing::debug!(%jid, %service, why, "failed to send a push notification; retrying");
+            return Err(TryAgain(outcome.retry_after));
+        }
+    }
+    Ok(())
+}
+
+/// XEP-0357 section 7. The request comes from the domain, and does not name the account.
+async fn publish(
+    registration: &Registration,
+    content: Vec<Element>,
+    account: &BareJid,
+    router: &Arc<Router>,
+) -> Outcome {
+    let item =
+        Element::new("item", ns::PUBSUB).child(Element::new("notification", ns::PUSH).children(content));
+    let query = Element::new("pubsub", ns::PUBSUB)
+        .child(Element::new("publish", ns::PUBSUB).attr_opt("node", registration.node.as_ref()).child(item))
+        .children(
+            registration.options.clone().map(|form| Element::new("publish-options", ns::PUBSUB).child(form)),
+        );
+    let iq = Stanza { from: Jid::new(None, account.domain(), None).ok(), ..Stanza::iq(Type::Set, "") };
+    let error = match router
+        .send_and_wait(iq.with_to(registration.service.clone()).with_child(&query))
+        .await
+        .map(|answer| answer.error())
+    {
+        None => return Outcome::new(WakeUp::Failed, "no answer"),
+        Some(None) => return Outcome::new(WakeUp::Sent, ""),
+        Some(Some(error)) => error,
+    };
+    // The operator's federation policy can change, and says nothing about the device.
+    if error.text == refused_by_policy(registration.service.domain()).text {
+        return Outcome::new(WakeUp::Failed, "refused by this server's federation policy");
+    }
+    let result = match error.condition {
+        _ if error.type_ == ErrorType::Wait => WakeUp::Failed,
+        Condition::ItemNotFound | Condition::Gone => WakeUp::Gone,
+        // Monal's push service reports a token that Apple has revoked in this way.
+        Condition::PolicyViolation if error.type_ == ErrorType::Cancel => WakeUp::Gone,
+        Condition::Forbidden | Condition::NotAuthorized => WakeUp::Refused,
+        _ => WakeUp::Failed,
+    };
+    // An unreachable service has said nothing about the device.
+    let is_rejection = error.type_ != ErrorType::Wait
+        && !matches!(error.condition, Condition::RemoteServerNotFound | Condition::RemoteServerTimeout);
+    Outcome { is_rejection, ..Outcome::new(result, error.condition.as_str()) }
+}

@@ -1,0 +1,137 @@
+//! The service `push.DOMAIN`, at which apps register by the commands that they know from other gateways.
+
+use std::sync::Arc;
+
+use meerkat_base::future::Fut;
+use meerkat_base::random::random_id;
+use meerkat_router::hooks::ad_hoc::{self, Commands, Completed, Offered};
+use meerkat_router::hooks::registry::{Identity, Service, info};
+use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult};
+use meerkat_router::{Router, stanza_error};
+use meerkat_storage::push::{Endpoint, GatewayNode, PushRecord};
+use sha1::{Digest, Sha1};
+use xmpp_core::forms::{self, Submitted};
+use xmpp_core::{Element, StanzaError, ns};
+
+use super::{PushModule, check_size};
+
+const NAME: &str = "Push";
+const WEB: &str = "register-push-web";
+const APNS: &str = "register-push-apns";
+const FCM: &str = "register-push-fcm";
+const FORM_TYPE: &str = "urn:meerkat:push";
+
+struct GatewayService(PushModule);
+
+pub fn service(module: PushModule) -> Service {
+    let service: Arc<dyn AnswerIq> = Arc::new(GatewayService(module));
+    let iq = [ns::DISCO_INFO, ns::DISCO_ITEMS, ns::COMMANDS, ns::PUBSUB]
+        .map(|namespace| (namespace, service.clone()))
+        .into();
+    Service { name: NAME, iq, ..Service::default() }
+}
+
+impl AnswerIq for GatewayService {
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
+        Answer::Now(match (iq.query.ns(), iq.query.attribute("node")) {
+            (ns::COMMANDS, _) => {
+                return Answer::later(async move { ad_hoc::execute(&[self], iq, router).await });
+            }
+            // The nodes that there are are not published to: nobody but this server wakes its devices.
+            (ns::PUBSUB, _) => Err(StanzaError::item_not_found()),
+            (_, Some(_)) => ad_hoc::disco(&[self], iq).map(Some).ok_or_else(StanzaError::item_not_found),
+            (ns::DISCO_INFO, None) => {
+                let key = forms::form("result", FORM_TYPE).child(forms::text_field(
+                    "vapid",
+                    "",
+                    &self.0.push.gateway.web.public_key,
+                ));
+                let identity = Identity { category: "pubsub", type_: "push", name: Some(NAME) };
+                iq.is_get().map(|()| {
+                    Some(
+                        info(&[identity], &[ns::COMMANDS, ns::DISCO_INFO, ns::DISCO_ITEMS, ns::PUSH])
+                            .child(key),
+                    )
+                })
+            }
+            _ => iq.is_get().map(|()| Some(Element::new("query", ns::DISCO_ITEMS))),
+        })
+    }
+}
+
+impl Commands for GatewayService {
+    fn offered(&self, iq: &Iq<'_>) -> Vec<Offered> {
+        let gateway = &self.0.push.gateway;
+        let all = [
+            Some((WEB, "Register for WebPush")),
+            gateway.apns.as_ref().map(|_| (APNS, "Register for APNs")),
+            gateway.fcm.as_ref().map(|_| (FCM, "Register for FCM")),
+        ];
+        all.into_iter()
+            .flatten()
+            .map(|(node, name)| Offered { node, name, is_allowed: iq.account().is_some() })
+            .collect()
+    }
+
+    fn form(&self, node: &str) -> Option<Element> {
+        let vars: &[&str] =
+            if node == WEB { &["endpoint", "p256dh", "auth"] } else { &["token", "device-id"] };
+        Some(
+            forms::form("form", FORM_TYPE).children(
+                vars.iter().map(|var| forms::field("text-single", var, "").child(forms::required())),
+            ),
+        )
+    }
+
+    fn execute<'a>(
+        &'a self,
+        command: &'a str,
+        form: Submitted<'a>,
+        iq: &'a Iq<'a>,
+        router: &'a Arc<Router>,
+    ) -> Fut<'a, Completed> {
+        Box::pin(async move {
+            check_size(iq)?;
+            let account = iq.account().ok_or_else(StanzaError::forbidden)?;
+            let text = |var| form.require(var, |text| Some(text.to_owned()));
+            let device = if command == WEB {
+                text("endpoint")?
+            } else {
+                text("android-id").or_else(|_| text("device-id"))?
+            };
+            let endpoint = match command {
+                APNS => Endpoint::Apns { token: text("token")? },
+                FCM => Endpoint::Fcm { token: text("token")? },
+                _ => {
+                    let (p256dh, auth) = (text("p256dh")?, text("auth")?);
+                    self.0
+                        .push
+                        .gateway
+                        .web
+                        .check(&device, &p256dh, &auth)
+                        .await
+                        .map_err(|why| StanzaError::not_acceptable().with_text(why))?;
+                    Endpoint::Web { url: device.clone(), p256dh, auth }
+                }
+            };
+            // An app with several accounts works the same hash out, to know whose wake-up it is.
+            let node = hex::encode(Sha1::digest(format!("{}\0{device}", account.jid)));
+            let register = |record: &mut PushRecord| {
+                self.0.replace(
+                    &mut record.endpoints,
+                    |known| known.node == node,
+                    GatewayNode { node: node.clone(), endpoint: endpoint.clone() },
+                )
+            };
+            PushRecord::update(&*router.store, account.number, &register)
+                .await
+                .map_err(|error| stanza_error(&error))?;
+            // Apps expect a secret. None is checked, since a node is found only among its own account's.
+            let fields = [("jid", iq.to().to_owned()), ("node", node), ("secret", random_id())];
+            Ok(vec![
+                forms::form("result", FORM_TYPE)
+                    .children(fields.map(|(var, value)| forms::text_field(var, "", value))),
+            ])
+        })
+    }
+}

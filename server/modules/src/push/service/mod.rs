@@ -1,0 +1,257 @@
+//! Push notifications (XEP-0357): a client enables and disables them here, and `server/modules/src/push` sends them.
+
+mod gateway;
+
+use std::sync::Arc;
+
+use arc_swap::ArcSwap;
+use cluster::LostSession;
+use meerkat_config::{Config, PUSH_LABEL};
+use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
+use meerkat_router::hooks::{
+    Answer, AnswerIq, Delivered, Iq, IqResult, OnDelivered, OnSession, OwnCopies, RoomBatch, RoomMessage,
+    RoomReader,
+};
+use meerkat_router::session::{Delivery, Session};
+use meerkat_router::{Router, stanza_error};
+use meerkat_services::devices::push::change;
+use meerkat_storage::push::{Extensions, Notify, PushDevice, PushRecord, Registration, RoomRule};
+use meerkat_storage::{MessageId, StoreError};
+use xmpp_core::forms::Submitted;
+use xmpp_core::{BareJid, Element, Jid, Stanza, StanzaError, ns};
+
+use crate::muc::record::rooms_of;
+use crate::push::{Push, tigase};
+
+/// Of a request that is kept.
+const REQUEST_BYTES: usize = 6_144;
+/// The same with filters, which list all of a user's rooms.
+const FILTERED_REQUEST_BYTES: usize = 65_536;
+
+#[derive(Clone)]
+pub struct PushModule {
+    pub push: Arc<Push>,
+    pub live: Arc<ArcSwap<Config>>,
+}
+
+impl Module for PushModule {
+    fn name(&self) -> &'static str {
+        "push"
+    }
+
+    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
+        host.feature(ns::PUSH, Scope::Account);
+        for feature in tigase::FEATURES {
+            host.feature(feature, Scope::Account);
+        }
+        host.service(PUSH_LABEL, gateway::service(PushModule::clone(&self)));
+        host.on_delivered(self.clone());
+        host.on_session(self.clone());
+        host.answer_iq(ns::PUSH, Scope::Account, self);
+    }
+}
+
+impl OnDelivered for PushModule {
+    fn on_delivered(&self, delivered: &Delivered<'_>, router: &Arc<Router>) {
+        self.push.handle_delivered(delivered, router);
+    }
+
+    fn on_unattended(
+        &self,
+        message: &Stanza,
+        saved: Option<MessageId>,
+        accounts: &[BareJid],
+        router: &Arc<Router>,
+    ) {
+        self.push.handle_unattended(message, saved, accounts.to_vec(), router);
+    }
+
+    fn on_room_message(&self, message: &RoomMessage<'_>, router: &Arc<Router>) {
+        self.push.handle_room_message(message, router);
+    }
+
+    fn on_room_delivery(
+        &self,
+        batch: &RoomBatch<'_>,
+        readers: &mut dyn Iterator<Item = RoomReader<'_>>,
+        copies: &mut OwnCopies,
+        router: &Arc<Router>,
+    ) {
+        self.push.handle_room_delivery(batch, readers, copies, router);
+    }
+
+    fn on_private_delivery(
+        &self,
+        session: &Arc<Session>,
+        delivery: &Delivery,
+        router: &Arc<Router>,
+    ) -> Option<Arc<Delivery>> {
+        self.push.handle_private_message(session, delivery, router)
+    }
+}
+
+impl OnSession for PushModule {
+    fn on_hibernate(&self, session: &Session) {
+        self.push.due.hurry(&session.jid.bare());
+    }
+
+    fn hibernation_seconds(&self, session: &Session) -> Option<u32> {
+        let account = session.info.load();
+        let has_push = account.as_ref()?.push.iter().any(|device| device.has_session(&session.jid));
+        has_push.then(|| self.live.load().modules.push.hibernation_seconds)
+    }
+
+    fn on_hibernation_ending(&self, session: &Session, router: &Arc<Router>) {
+        self.push.keep_alive(session, router);
+    }
+
+    fn on_iq_held(&self, session: &Session, iq: &Stanza, router: &Arc<Router>) {
+        self.push.handle_held_iq(session, iq, router);
+    }
+
+    fn on_ended<'a>(&'a self, session: &'a Arc<Session>, _: &'a Arc<Router>) -> Answer<'a, ()> {
+        self.on_hibernate(session);
+        Answer::Now(())
+    }
+
+    fn on_node_down<'a>(&'a self, _: &'a [LostSession], _: &'a Arc<Router>) -> Answer<'a, ()> {
+        self.push.recovery.after_node_down();
+        Answer::Now(())
+    }
+}
+
+impl AnswerIq for PushModule {
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
+        Answer::later(async move {
+            let account = iq.own(StanzaError::forbidden())?;
+            let node = iq.query.attribute("node");
+            let service = iq
+                .query
+                .attribute("jid")
+                .ok_or_else(|| StanzaError::bad_request().with_text("jid is missing"))?;
+            let service = Jid::parse(service).map_err(|_| StanzaError::jid_malformed())?;
+            // Section 6: without a node, all of that service.
+            let is_named = |known: &Registration| {
+                known.service == service && (node.is_none() || known.node.as_deref() == node)
+            };
+            match (iq.is_set, iq.query.name()) {
+                (true, "enable") => self.enable(iq, service, router).await,
+                (true, "disable") => {
+                    let disable =
+                        |record: &mut PushRecord| record.registrations.retain(|known| !is_named(known));
+                    change(router, &account.jid, account.number, &disable)
+                        .await
+                        .map(|()| None)
+                        .map_err(|error| stanza_error(&error))
+                }
+                _ => Err(StanzaError::bad_request()),
+            }
+        })
+    }
+}
+
+impl PushModule {
+    /// Section 5. Clients do so at each login, which mostly changes nothing.
+    async fn enable(&self, iq: &Iq<'_>, service: Jid, router: &Router) -> IqResult {
+        check_bytes(iq.stanza.payload.len_bytes(), FILTERED_REQUEST_BYTES)?;
+        let mut extensions = tigase::read_extensions(&iq.query)?;
+        // The publish comes in the domain's name, which is not for every account to use here.
+        if service.is_bare() && router.is_served(service.domain()) {
+            return Err(StanzaError::not_acceptable().with_text(format!("{service} is no push service")));
+        }
+        let account = iq.own(StanzaError::forbidden())?;
+        if let Some(rules) = &mut extensions.rooms {
+            mute_unlisted(rules, &account.jid, router).await.map_err(|error| stanza_error(&error))?;
+        }
+        let device = PushDevice {
+            registration: rand::random(),
+            resource: iq.from.resource().unwrap_or_default().to_owned(),
+        };
+        let node = iq.query.attribute("node").map(str::to_owned);
+        let options = publish_options(&iq.query)?;
+        let kept =
+            node.as_ref().map_or(0, String::len) + options.as_ref().map_or(0, |form| form.to_xml().len());
+        check_bytes(kept, REQUEST_BYTES)?;
+        let new =
+            Registration { device, service, node, options, woken: Default::default(), rejected_since: None };
+        let is_same = |known: &Registration| known.service == new.service && known.node == new.node;
+        let stored =
+            PushRecord::read(&*router.store, account.number).await.map_err(|error| stanza_error(&error))?;
+        let unchanged = stored.registrations.iter().find(|known| {
+            is_same(known)
+                && known.options == new.options
+                && known.device.resource == new.device.resource
+                && known.rejected_since.is_none()
+        });
+        // First, so that a new registration is never without its filters.
+        let id = unchanged.unwrap_or(&new).device.registration;
+        if unchanged.is_some() || extensions != Extensions::default() {
+            extensions
+                .write(&*router.store, account.number, id)
+                .await
+                .map_err(|error| stanza_error(&error))?;
+        }
+        if unchanged.is_some() {
+            return Ok(None);
+        }
+        let enable = |record: &mut PushRecord| self.replace(&mut record.registrations, is_same, new.clone());
+        change(router, &account.jid, account.number, &enable)
+            .await
+            .map(|()| None)
+            .map_err(|error| stanza_error(&error))
+    }
+
+    /// The oldest makes room: apps that were removed say no goodbye.
+    fn replace<T>(&self, list: &mut Vec<T>, is_same: impl Fn(&T) -> bool, new: T) {
+        list.retain(|known| !is_same(known));
+        list.push(new);
+        list.drain(..list.len().saturating_sub(self.live.load().modules.push.per_account as usize));
+    }
+}
+
+/// The form that is repeated to the push service, which often holds a secret. A well-formed one is kept as it came.
+fn publish_options(enable: &Element) -> Result<Option<Element>, StanzaError> {
+    fn is_well_formed(element: &Element) -> bool {
+        let is_misplaced =
+            matches!(element.name(), "x" | "field" | "value") && element.ns() != ns::DATA_FORMS;
+        !is_misplaced && element.elements().all(is_well_formed)
+    }
+    let read = |form: Submitted| if is_well_formed(form.0) { Ok(form.0.clone()) } else { form.normalized() };
+    Submitted::within(enable).map(read).transpose()
+}
+
+fn check_size(iq: &Iq<'_>) -> Result<(), StanzaError> {
+    check_bytes(iq.stanza.payload.len_bytes(), REQUEST_BYTES)
+}
+
+/// Siskin mutes a room by leaving it out of its list, but does not send the list again when it joins a room. So only
+/// those of its local rooms are muted to which the account belongs now.
+async fn mute_unlisted(
+    rules: &mut Vec<RoomRule>,
+    account: &BareJid,
+    router: &Router,
+) -> Result<(), StoreError> {
+    /// Further unlisted rooms notify.
+    const MUTED_ROOMS: usize = 200;
+    let rooms = rooms_of(&*router.store, account).await?.into_iter();
+    let unlisted = rooms.filter(|(_, room, _)| rules.iter().all(|rule| rule.room != *room)).take(MUTED_ROOMS);
+    let muted: Vec<_> = unlisted
+        .map(|(_, room, member)| RoomRule {
+            room,
+            notify: Notify::Never,
+            nick: None,
+            until_switched_on: member.offline != Some(true),
+        })
+        .collect();
+    rules.extend(muted);
+    Ok(())
+}
+
+fn check_bytes(bytes: usize, limit: usize) -> Result<(), StanzaError> {
+    match bytes <= limit {
+        true => Ok(()),
+        false => {
+            Err(StanzaError::not_acceptable().with_text(format!("a registration has at most {limit} bytes")))
+        }
+    }
+}

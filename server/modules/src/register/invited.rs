@@ -1,0 +1,72 @@
+//! Registration with the token of an invitation (XEP-0445).
+
+use std::sync::Arc;
+
+use meerkat_router::hooks::{IqResult, Registrant};
+use meerkat_router::{Router, stanza_error};
+use meerkat_storage::invites::Invite;
+use meerkat_storage::subscription::Verb;
+use xmpp_core::{BareJid, StanzaError};
+
+use super::{Register, refusal};
+
+impl Register {
+    /// Its end is looked at only here.
+    pub(super) async fn preauthorize(&self, registrant: &mut Registrant<'_>) -> IqResult {
+        let token = registrant
+            .query
+            .attribute("token")
+            .filter(|_| registrant.is_set)
+            .ok_or_else(StanzaError::bad_request)?;
+        let invite = self.invites.find(token).await.map_err(|error| stanza_error(&error))?;
+        let invite = invite.filter(|invite| {
+            invite.registers && invite.domain == registrant.domain && self.live.load().modules.invites.enabled
+        });
+        let invite = invite.ok_or_else(|| {
+            StanzaError::item_not_found()
+                .with_text("the invitation is used up, has expired, or never was one")
+        })?;
+        registrant.state.invitation = Some((token.to_owned(), invite));
+        Ok(None)
+    }
+
+    /// The use is taken first: a crash in between costs an invitation, and never makes two accounts of one.
+    pub(super) async fn make_invited(
+        &self,
+        jid: &BareJid,
+        password: &str,
+        (token, invite): &(String, Invite),
+        router: &Arc<Router>,
+    ) -> Result<(), StanzaError> {
+        if let Some(name) = invite.username.as_ref().filter(|_| !invite.reserves(jid)) {
+            return Err(
+                StanzaError::not_acceptable().with_text(format!("the invitation is for the name {name}"))
+            );
+        }
+        let invites = self.invites.clone();
+        let directory = self.directory.clone();
+        let token = token.clone();
+        let own = jid.clone();
+        let password = password.to_owned();
+        // In a task of its own: the stream may end in the middle.
+        let made = tokio::spawn(async move {
+            if !invites.change_uses(&token, -1).await.map_err(|error| stanza_error(&error))? {
+                return Err(StanzaError::not_allowed().with_text("the invitation is used up"));
+            }
+            let made = directory.create(&own, &password).await;
+            if made.is_err() {
+                let _ = invites.change_uses(&token, 1).await;
+            }
+            made.map_err(|error| refusal(&error))
+        });
+        made.await.map_err(|_| StanzaError::internal_server_error())??;
+        if let Some(inviter) = invite.inviter.as_ref().filter(|_| invite.subscribes) {
+            // Approved ahead, so that neither is asked.
+            for verb in [Verb::Subscribed, Verb::Subscribe] {
+                self.invites.subscribe(verb, inviter, jid, router).await;
+                self.invites.subscribe(verb, jid, inviter, router).await;
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,298 @@
+//! Rosters (RFC 6121 section 2): a client reads its account's contacts, changes them, and is told of
+//! changes, with versions (section 2.6).
+
+use std::sync::Arc;
+
+use arc_swap::ArcSwap;
+use meerkat_config::{Config, Limits};
+use meerkat_router::account_cache::AccountInfo;
+use meerkat_router::account_changes::{item_element, push_payload, removed_element, roster_element};
+use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
+use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult, OnSession, Target};
+use meerkat_router::session::{Put, Session, Wants};
+use meerkat_router::{Router, stanza_error};
+use meerkat_storage::subscription::Effect;
+use meerkat_storage::{
+    AccountNumber, Roster, RosterChange, RosterItem, RosterVersion, StoreError, Subscription, Write,
+};
+use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::metrics::Metrics;
+use xmpp_core::{BareJid, Element, Jid, StanzaError, ns};
+
+pub struct RosterModule {
+    pub live: Arc<ArcSwap<Config>>,
+}
+
+impl Module for RosterModule {
+    fn name(&self) -> &'static str {
+        "roster"
+    }
+
+    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
+        host.stream_feature(Element::new("ver", ns::ROSTER_VERSIONING));
+        host.on_session(self.clone());
+        host.answer_iq(ns::ROSTER, Scope::Account, self);
+    }
+}
+
+impl OnSession for RosterModule {
+    fn on_missed_push<'a>(&'a self, session: &'a Arc<Session>, router: &'a Arc<Router>) -> Answer<'a, ()> {
+        let Some(now) = session.info.load_full() else { return Answer::Now(()) };
+        if !session.misses_roster() || !session.begin_list_again(Wants::Roster) {
+            return Answer::Now(());
+        }
+        let told = RosterVersion { counter: session.pushed_roster(), ..now.roster };
+        Answer::later(async move {
+            let news = news_since(session, router, now.number, told).await;
+            catch_up(session, router, now.number, news).await;
+        })
+    }
+}
+
+/// What a client is to be told, and the version of the roster that it knows then.
+struct News {
+    changes: Vec<RosterChange>,
+    version: RosterVersion,
+}
+
+impl AnswerIq for RosterModule {
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
+        let account = match &iq.target {
+            Target::Own(account) => account,
+            // Section 2.3.3: only the account itself. Of one that is not there nothing is said.
+            // The same for both, so that it does not show whose account exists.
+            Target::Other { .. } | Target::Nobody(_) => return Answer::Now(Err(StanzaError::forbidden())),
+            Target::Server(_) | Target::Service(_) => {
+                return Answer::Now(Err(StanzaError::service_unavailable()));
+            }
+        };
+        match iq.is_set {
+            _ if iq.query.name() != "query" => Answer::Now(Err(StanzaError::bad_request())),
+            true => Answer::later(self.set(account, iq, router)),
+            false => Answer::later(get(account, iq, router)),
+        }
+    }
+}
+
+/// Section 2.2: who asks for the roster is interested in its changes from then on.
+async fn get(account: &AccountInfo, iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
+    if let Some(session) = iq.session {
+        session.begin_list(Wants::Roster);
+    }
+    let read = read(account.number, iq.query.attribute("ver"), router).await;
+    let (answer, news) = match read {
+        Ok((answer, news)) => (Ok(answer), Some(news)),
+        Err(error) => (Err(stanza_error(&error)), None),
+    };
+    if let Some(session) = iq.session {
+        let told = RosterVersion { counter: session.pushed_roster(), ..account.roster };
+        let news = news.unwrap_or_else(|| News::of(Vec::new(), told));
+        let (session, router, owner) = (session.clone(), router.clone(), account.number);
+        iq.then(async move { catch_up(&session, &router, owner, news).await });
+    }
+    answer
+}
+
+/// The roster; or nothing, and what changed since the version that the client has (section 2.6.3).
+async fn read(
+    owner: AccountNumber,
+    known: Option<&str>,
+    router: &Router,
+) -> Result<(Option<Element>, News), StoreError> {
+    if let Some(known) = known.and_then(|known| known.parse().ok())
+        && let Some(changes) = router.store.roster_since(owner, known).await?
+    {
+        return Ok((None, News::of(changes, known)));
+    }
+    let roster = router.store.roster(owner).await?;
+    let items = roster.items.iter().filter(|item| item.listed).map(item_element);
+    let answer = roster_element(roster.version).children(items);
+    Ok((Some(answer), News::of(Vec::new(), roster.version)))
+}
+
+/// Pushes what the client has not seen yet, until there is nothing more.
+async fn catch_up(session: &Session, router: &Router, owner: AccountNumber, mut news: News) {
+    loop {
+        for change in news.changes {
+            let (item, version) = match change {
+                RosterChange::Put(item, version) => (item_element(&item), version),
+                RosterChange::Removed(contact, version) => (removed_element(&contact), version),
+            };
+            let push = router.push_to(session, push_payload(&item, version));
+            if session.put_waiting(push).await == Put::Gone {
+                return;
+            }
+        }
+        session.set_pushed_roster(news.version.counter);
+        // What the session was given of its account may be newer than what was read.
+        let is_quiet = session.end_list(Wants::Roster);
+        if is_quiet && !(session.misses_roster() && session.begin_list_again(Wants::Roster)) {
+            return;
+        }
+        news = news_since(session, router, owner, news.version).await;
+        if news.changes.is_empty() && session.end_list(Wants::Roster) {
+            return;
+        }
+    }
+}
+
+/// Where it cannot be read now, the client is told later.
+async fn news_since(session: &Session, router: &Router, owner: AccountNumber, told: RosterVersion) -> News {
+    let news = match router.store.roster_since(owner, told).await {
+        Ok(Some(changes)) => Ok(News::of(changes, told)),
+        Ok(None) => router.store.roster(owner).await.map(News::of_all),
+        Err(error) => Err(error),
+    };
+    news.unwrap_or_else(|error| {
+        tracing::warn!(jid = %session.jid, %error, "changes of a roster could not be read");
+        router.push_later(&session.jid.bare());
+        News::of(Vec::new(), told)
+    })
+}
+
+impl News {
+    fn of(changes: Vec<RosterChange>, since: RosterVersion) -> News {
+        let version = changes.last().map_or(since, |change| match change {
+            RosterChange::Put(_, version) | RosterChange::Removed(_, version) => *version,
+        });
+        News { changes, version }
+    }
+
+    /// More was removed than is remembered. Who is not there any more the client learns with its next login: the
+    /// version that it is told is that of no roster, with which all of it is read.
+    fn of_all(roster: Roster) -> News {
+        let listed = roster.items.into_iter().filter(|item| item.listed);
+        let changes = listed.map(|item| RosterChange::Put(item, RosterVersion::default())).collect();
+        News { changes, version: roster.version }
+    }
+}
+
+impl RosterModule {
+    async fn set(&self, account: &AccountInfo, iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
+        let change = parse(&iq.query, &self.live.load().limits, &router.metrics)?;
+        let own = account.jid.clone();
+        let done = match change {
+            Change::Set { contact, name, groups } => {
+                let limit = self.live.load().limits.roster_items;
+                let known = account.contact(&contact);
+                let before = known.map_or(Subscription::None, |known| known.subscription);
+                match self.gateway_subscription(iq, &contact, router)?.filter(|wanted| *wanted != before) {
+                    Some(subscription) => {
+                        let ask = known.is_some_and(|known| known.ask);
+                        let item = RosterItem { name, groups, subscription, ask, ..RosterItem::new(contact) };
+                        put_item(account, item, before, limit, router).await
+                    }
+                    None => {
+                        let write =
+                            Write::SetRosterItem { owner: account.number, contact, name, groups, limit };
+                        router.change_rosters(&[own], write).await.map(drop)
+                    }
+                }
+            }
+            Change::Remove(contact) => {
+                let contact_is_local = router.is_served(contact.domain());
+                let accounts = [own.clone(), contact.clone()];
+                let write = Write::RemoveRosterItem { owner: own, contact, contact_is_local };
+                router.change_rosters(&accounts, write).await.map(drop)
+            }
+        };
+        match done {
+            Ok(()) => Ok(None),
+            Err(StoreError::Conflict(_)) => Err(StanzaError::item_not_found()),
+            Err(StoreError::Full(why)) => {
+                router.metrics.refused(Bound::RosterItems);
+                Err(StanzaError::resource_constraint_wait().with_text(why))
+            }
+            Err(error) => Err(stanza_error(&error)),
+        }
+    }
+
+    /// The subscription that a privileged component (XEP-0356) sets for a contact at one of its own domains. The XEP
+    /// leaves this open; Slidge and Spectrum 2 rely on it, and send no subscription request after such a set.
+    fn gateway_subscription(
+        &self,
+        iq: &Iq<'_>,
+        contact: &BareJid,
+        router: &Router,
+    ) -> Result<Option<Subscription>, StanzaError> {
+        let config = self.live.load();
+        let component = config.component(contact.domain()).filter(|_| !router.is_served(contact.domain()));
+        if component.is_none_or(|component| component.name.as_str() != iq.from.bare_str()) {
+            return Ok(None);
+        }
+        let item = iq.query.find("item", ns::ROSTER);
+        let Some(value) = item.and_then(|item| item.attribute("subscription")) else { return Ok(None) };
+        let all = [Subscription::None, Subscription::To, Subscription::From, Subscription::Both];
+        let subscription = all.into_iter().find(|subscription| subscription.as_str() == value);
+        subscription.map(Some).ok_or_else(|| {
+            StanzaError::bad_request().with_text("the subscription must be none, to, from, both or remove")
+        })
+    }
+}
+
+/// Stores an item with its subscription. A contact that gains or loses the right to see the account's presence is
+/// notified, as in sections 3.1.5 and 3.2.2.
+async fn put_item(
+    account: &AccountInfo,
+    item: RosterItem,
+    before: Subscription,
+    limit: u32,
+    router: &Arc<Router>,
+) -> Result<(), StoreError> {
+    let (from, to) = (account.jid.clone(), item.contact.clone());
+    let effect = match (before.from(), item.subscription.from()) {
+        (false, true) => Some(Effect::SendPresence { from, to }),
+        (true, false) => Some(Effect::SendUnavailable { from, to }),
+        _ => None,
+    };
+    let write = Write::PutRosterItem { owner: account.number, item, limit };
+    router.change_rosters(std::slice::from_ref(&account.jid), write).await?;
+    router.apply_effects(effect.into_iter().collect()).await;
+    Ok(())
+}
+
+/// What a client wants of its roster.
+#[derive(Debug, PartialEq)]
+enum Change {
+    Set { contact: BareJid, name: String, groups: Vec<String> },
+    Remove(BareJid),
+}
+
+/// Sections 2.1.5 and 2.3.3. `ask`, `approved` and any other `subscription` are not the client's to set.
+fn parse(query: &Element, limits: &Limits, metrics: &Metrics) -> Result<Change, StanzaError> {
+    let mut items = query.elements().filter(|element| element.is("item", ns::ROSTER));
+    let (Some(item), None) = (items.next(), items.next()) else { return Err(StanzaError::bad_request()) };
+    let jid = item.attribute("jid").ok_or_else(StanzaError::bad_request)?;
+    let contact = Jid::parse(jid).map_err(|_| StanzaError::jid_malformed())?.bare();
+    if item.attribute("subscription") == Some("remove") {
+        return Ok(Change::Remove(contact));
+    }
+    let name = item.attribute("name").unwrap_or_default().to_owned();
+    let mut groups: Vec<String> = Vec::new();
+    for group in item.elements().filter(|element| element.is("group", ns::ROSTER)) {
+        let group = group.content();
+        if group.is_empty() {
+            return Err(StanzaError::not_acceptable().with_text("a group has a name"));
+        }
+        if groups.contains(&group) {
+            return Err(StanzaError::bad_request().with_text("a group is named twice"));
+        }
+        groups.push(group);
+    }
+    let longest = groups.iter().map(String::len).chain([name.len()]).max().unwrap_or_default();
+    if longest > limits.roster_name_bytes as usize {
+        metrics.refused(Bound::RosterNameBytes);
+        let text =
+            format!("the name of an item or of a group has at most {} bytes", limits.roster_name_bytes);
+        return Err(StanzaError::not_acceptable().with_text(text));
+    }
+    if groups.len() > limits.roster_item_groups as usize {
+        metrics.refused(Bound::RosterItemGroups);
+        let text = format!("an item is in at most {} groups", limits.roster_item_groups);
+        return Err(StanzaError::not_acceptable().with_text(text));
+    }
+    Ok(Change::Set { contact, name, groups })
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,186 @@
+//! Presence subscriptions (RFC 6121 section 3) by the complete tables of appendix A, both sides of a
+//! local pair in one transaction, with pre-approval (section 3.4).
+
+use std::sync::Arc;
+
+use arc_swap::ArcSwap;
+use bytes::Bytes;
+use meerkat_config::Config;
+use meerkat_router::account_cache::privacy::Traffic;
+use meerkat_router::hooks::registry::{Module, RegistryBuilder};
+use meerkat_router::hooks::{Answer, OnReceived, OnSent, OnSession, RoutedStanza, Verdict};
+use meerkat_router::session::{Delivery, Put, Session};
+use meerkat_router::{Router, stanza_error, wait};
+use meerkat_services::invites::Invites;
+use meerkat_storage::subscription::Verb;
+use meerkat_storage::{RosterLimits, StoreError, Write};
+use meerkat_telemetry::limit::Bound;
+use xmpp_core::{BareJid, Element, Kind, Stanza, StanzaError, Type, ns};
+
+/// A request is kept until it is answered, so that its size has a bound of its own (section 3.1.3,
+/// security warning).
+const REQUEST_MAX_BYTES: usize = 16 * 1024;
+
+pub struct SubscriptionModule {
+    pub live: Arc<ArcSwap<Config>>,
+    pub invites: Option<Arc<Invites>>,
+}
+
+impl Module for SubscriptionModule {
+    fn name(&self) -> &'static str {
+        "subscription"
+    }
+
+    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
+        host.stream_feature(Element::new("sub", ns::SUBSCRIPTION_PRE_APPROVAL));
+        host.on_sent(self.clone());
+        host.on_received(self.clone());
+        host.on_session(self);
+    }
+}
+
+impl OnSent for SubscriptionModule {
+    fn on_sent<'a>(&'a self, routed: &'a mut RoutedStanza, router: &'a Arc<Router>) -> Answer<'a, Verdict> {
+        match verb(&routed.stanza) {
+            Some(verb) => Answer::later(self.send(verb, routed, router)),
+            None => Answer::Now(Verdict::Pass),
+        }
+    }
+}
+
+/// The hooks of sent stanzas are not called for other servers, nor for what the server sends in an account's name.
+impl OnReceived for SubscriptionModule {
+    fn on_received<'a>(
+        &'a self,
+        routed: &'a mut RoutedStanza,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, Verdict> {
+        match verb(&routed.stanza) {
+            Some(verb) => Answer::later(self.send(verb, routed, router)),
+            None => Answer::Now(Verdict::Pass),
+        }
+    }
+}
+
+/// Section 3.1.3: a request comes again with each login, until it is answered.
+impl OnSession for SubscriptionModule {
+    fn on_available<'a>(&'a self, session: &'a Arc<Session>, router: &'a Arc<Router>) -> Answer<'a, ()> {
+        let info = session.info.load();
+        match info.as_deref().is_some_and(|info| info.requests > 0) {
+            true => Answer::later(give_requests(session, router)),
+            false => Answer::Now(()),
+        }
+    }
+}
+
+impl SubscriptionModule {
+    fn limits(&self) -> RosterLimits {
+        let limits = &self.live.load().limits;
+        RosterLimits { items: limits.roster_items, requests: limits.subscription_requests }
+    }
+
+    async fn send(&self, verb: Verb, routed: &RoutedStanza, router: &Arc<Router>) -> Verdict {
+        let stanza = &routed.stanza;
+        let (Some(from), Some(to)) = (&stanza.from, &stanza.to) else {
+            return Verdict::Refuse(StanzaError::bad_request());
+        };
+        let to_is_served = router.is_served(to.domain());
+        if verb == Verb::Subscribe && !to_is_served {
+            // Section 3.1.2: where there is no way to that server, the roster stays as it is.
+            let route = router.find_route(from.domain(), to.domain());
+            if let Err(error) = route.and_then(|route| router.count_new_domain(routed, &route)) {
+                return Verdict::Refuse(error);
+            }
+        }
+        // Section 8.5.3.2.2: of all four only a request may miss its resource.
+        if verb != Verb::Subscribe && to.is_full() && to_is_served && router.session_at(to).is_none() {
+            return Verdict::Done;
+        }
+        let (sender, recipient) = (from.bare(), to.bare());
+        let whole = match encode(verb, stanza, &sender, &recipient) {
+            Ok(whole) => whole,
+            Err(error) => return Verdict::Refuse(error),
+        };
+        // XEP-0191: for whom is blocked, it is as if nothing had arrived.
+        let to_is_local = to_is_served
+            && match router.accounts.find(&recipient).get().await {
+                Ok(account) => !account.is_some_and(|account| account.blocks(&sender.jid())),
+                Err(_) => return Verdict::Refuse(wait()),
+            };
+        if let Some(invites) = self.invites.as_ref().filter(|_| verb == Verb::Subscribe && to_is_local) {
+            Box::pin(invites.approve(stanza, router)).await;
+        }
+        let write = Write::Subscribe {
+            from_is_local: router.is_served(sender.domain()),
+            to_is_local,
+            from: sender.clone(),
+            to: recipient.clone(),
+            verb,
+            stanza: whole,
+            limits: self.limits(),
+        };
+        match router.change_rosters(&[sender, recipient], write).await {
+            Ok(_) => Verdict::Done,
+            Err(StoreError::Full(why)) => {
+                router.metrics.refused(Bound::RosterItems);
+                Verdict::Refuse(StanzaError::resource_constraint_wait().with_text(why))
+            }
+            Err(error) => Verdict::Refuse(stanza_error(&error)),
+        }
+    }
+}
+
+async fn give_requests(session: &Session, router: &Router) {
+    let requests = match router.store.subscription_requests(session.account).await {
+        Ok(requests) => requests,
+        Err(error) => {
+            // They come with the next login.
+            tracing::warn!(jid = %session.jid, %error, "subscription requests could not be read");
+            return;
+        }
+    };
+    let info = session.info.load_full();
+    for (from, request) in requests {
+        if info
+            .as_deref()
+            .is_some_and(|info| info.denies(session.jid.resource(), Traffic::Other, &from.jid()))
+        {
+            continue;
+        }
+        match Stanza::read(&request) {
+            Ok(stanza) => {
+                let delivery = Arc::new(Delivery::new(stanza, router.now()));
+                if session.put_waiting(delivery).await == Put::Gone {
+                    return;
+                }
+            }
+            Err(error) => tracing::error!(jid = %session.jid, %from, ?error, "a kept request cannot be read"),
+        }
+    }
+}
+
+fn verb(stanza: &Stanza) -> Option<Verb> {
+    match (stanza.kind, stanza.type_) {
+        (Kind::Presence, Type::Subscribe) => Some(Verb::Subscribe),
+        (Kind::Presence, Type::Subscribed) => Some(Verb::Subscribed),
+        (Kind::Presence, Type::Unsubscribe) => Some(Verb::Unsubscribe),
+        (Kind::Presence, Type::Unsubscribed) => Some(Verb::Unsubscribed),
+        _ => None,
+    }
+}
+
+/// The presence as it is delivered, and kept if it is a request: whole (RFC 6120 section 8.4), and from bare JID to bare
+/// JID (section 3.1.2).
+fn encode(verb: Verb, stanza: &Stanza, from: &BareJid, to: &BareJid) -> Result<Bytes, StanzaError> {
+    let presence = Stanza { from: Some(from.jid()), to: Some(to.jid()), ..stanza.clone() };
+    let mut bytes = Vec::with_capacity(presence.payload.len_bytes() + 200);
+    presence.write(&mut bytes);
+    if verb == Verb::Subscribe && bytes.len() > REQUEST_MAX_BYTES {
+        let text = format!("a subscription request has at most {REQUEST_MAX_BYTES} bytes");
+        return Err(StanzaError::policy_violation().with_text(text));
+    }
+    Ok(Bytes::from(bytes))
+}
+
+#[cfg(test)]
+mod tests;

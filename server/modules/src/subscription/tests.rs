@@ -1,0 +1,361 @@
+use meerkat_router::account_cache::{AccountInfo, Accounts, Contact};
+use meerkat_storage::{RosterItem, RosterVersion, Store, StoreError, Subscription, Write};
+
+use crate::testing::{Client, TestCluster, TestServer, bare};
+
+const ROMEO: &str = "romeo@example.com";
+const JULIET: &str = "juliet@example.com";
+const ORCHARD: &str = "romeo@example.com/orchard";
+const BALCONY: &str = "juliet@example.com/balcony";
+
+async fn pair(server: &TestServer) -> (Client, Client) {
+    (server.login(ORCHARD).await, server.login(BALCONY).await)
+}
+
+/// Kind, sender and what it says, without numbers: `push juliet@example.com none ask`.
+async fn told(client: &mut Client) -> Vec<String> {
+    let mut told = Vec::new();
+    for stanza in client.stanzas().await {
+        let from = stanza.from.as_ref().map_or("", |from| from.as_str());
+        if let Some(query) = stanza.payload.get("query", xmpp_core::ns::ROSTER) {
+            let item = query.elements().next().expect("an item");
+            let attribute = |name| item.attribute(name).unwrap_or_default();
+            let ask = if attribute("ask").is_empty() { "" } else { " ask" };
+            let approved = if attribute("approved").is_empty() { "" } else { " approved" };
+            told.push(format!("push {} {}{ask}{approved}", attribute("jid"), attribute("subscription")));
+        } else {
+            told.push(format!("{} {from}", stanza.type_.as_str().unwrap_or("available")));
+        }
+    }
+    told
+}
+
+async fn send(client: &Client, type_: &str, to: &str) {
+    client.send(&format!("<presence type='{type_}' to='{to}'/>")).await;
+}
+
+/// Sections 3.1 to 3.3, from beginning to end.
+#[tokio::test(start_paused = true)]
+async fn a_subscription_is_asked_for_granted_and_ended() {
+    let server = TestServer::new().await;
+    let (mut romeo, mut juliet) = pair(&server).await;
+    // The request leaves with bare addresses, and with what it carries.
+    romeo
+        .send("<presence type='subscribe' to='Juliet@example.com/balcony' id='r'><status>hi</status></presence>")
+        .await;
+    assert_eq!(told(&mut romeo).await, ["push juliet@example.com none ask"]);
+    assert_eq!(
+        juliet.received().await,
+        ["<presence from='romeo@example.com' to='juliet@example.com' id='r' type='subscribe'>\
+          <status>hi</status></presence>"]
+    );
+    // Asked again, nothing comes again.
+    send(&romeo, "subscribe", JULIET).await;
+    assert!(juliet.received().await.is_empty() && romeo.received().await.is_empty());
+    send(&juliet, "subscribed", ROMEO).await;
+    assert_eq!(told(&mut juliet).await, ["push romeo@example.com from"]);
+    assert_eq!(
+        told(&mut romeo).await,
+        [
+            "subscribed juliet@example.com",
+            "push juliet@example.com to",
+            "available juliet@example.com/balcony"
+        ]
+    );
+    send(&juliet, "subscribed", ROMEO).await;
+    assert!(romeo.received().await.is_empty() && juliet.received().await.is_empty(), "not routed again");
+    // Who is subscribed already is answered by the server (section 3.1.3, case 2).
+    send(&romeo, "subscribe", JULIET).await;
+    assert_eq!(told(&mut juliet).await, [""; 0]);
+    send(&juliet, "unsubscribed", ROMEO).await;
+    assert_eq!(told(&mut juliet).await, ["push romeo@example.com none"]);
+    assert_eq!(
+        told(&mut romeo).await,
+        [
+            "available juliet@example.com/balcony",
+            "unavailable juliet@example.com/balcony",
+            "unsubscribed juliet@example.com",
+            "push juliet@example.com none"
+        ]
+    );
+    juliet.send("<presence><show>dnd</show></presence>").await;
+    assert!(romeo.received().await.is_empty());
+}
+
+/// Section 3.3.
+#[tokio::test(start_paused = true)]
+async fn who_unsubscribes_sees_the_contact_go() {
+    let server = TestServer::new().await;
+    server.befriend(ROMEO, JULIET).await;
+    let (mut romeo, mut juliet) = pair(&server).await;
+    romeo.received().await;
+    send(&romeo, "unsubscribe", JULIET).await;
+    assert_eq!(
+        told(&mut romeo).await,
+        ["push juliet@example.com from", "unavailable juliet@example.com/balcony"]
+    );
+    assert_eq!(told(&mut juliet).await, ["unsubscribe romeo@example.com", "push romeo@example.com to"]);
+}
+
+/// Section 3.1.3, case 4: kept whole, given once at each login, until it is answered.
+#[tokio::test(start_paused = true)]
+async fn a_request_waits_for_its_answer() {
+    let server = TestServer::new().await;
+    server.account(JULIET).await;
+    let romeo = server.login(ORCHARD).await;
+    send(&romeo, "subscribe", JULIET).await;
+    romeo.send("<presence type='subscribe' to='juliet@example.com'><status>please</status></presence>").await;
+    for resource in ["balcony", "chamber"] {
+        let mut juliet = server.bind(&format!("{JULIET}/{resource}")).await;
+        assert!(juliet.received().await.is_empty(), "not before it is available");
+        juliet.send("<presence><priority>-1</priority></presence>").await;
+        let received = juliet.received().await;
+        let requests: Vec<_> = received.iter().filter(|xml| xml.contains("subscribe")).collect();
+        assert_eq!(
+            requests,
+            ["<presence from='romeo@example.com' to='juliet@example.com' type='subscribe'>\
+              <status>please</status></presence>"]
+        );
+        juliet.send("<presence/>").await;
+        assert!(!juliet.received().await.iter().any(|xml| xml.contains("subscribe")), "once for a login");
+        juliet.end().await;
+    }
+    let juliet = server.login(BALCONY).await;
+    send(&juliet, "unsubscribed", ROMEO).await;
+    juliet.end().await;
+    let mut juliet = server.bind(BALCONY).await;
+    juliet.send("<presence/>").await;
+    assert_eq!(told(&mut juliet).await, ["available juliet@example.com/balcony"]);
+}
+
+/// Section 3.4.
+#[tokio::test(start_paused = true)]
+async fn what_was_approved_beforehand_is_granted_at_once() {
+    let server = TestServer::new().await;
+    let (mut romeo, mut juliet) = pair(&server).await;
+    send(&juliet, "subscribed", ROMEO).await;
+    assert_eq!(told(&mut juliet).await, ["push romeo@example.com none approved"]);
+    assert!(romeo.received().await.is_empty());
+    send(&romeo, "subscribe", JULIET).await;
+    assert_eq!(told(&mut juliet).await, ["push romeo@example.com from approved"]);
+    assert_eq!(
+        told(&mut romeo).await,
+        [
+            "push juliet@example.com none ask",
+            "subscribed juliet@example.com",
+            "push juliet@example.com to",
+            "available juliet@example.com/balcony"
+        ]
+    );
+    send(&juliet, "unsubscribed", ROMEO).await;
+    assert_eq!(told(&mut juliet).await, ["push romeo@example.com none"]);
+}
+
+/// Requests go to available resources, what else there is to interested ones (section 2.2).
+#[tokio::test(start_paused = true)]
+async fn who_is_told() {
+    let server = TestServer::new().await;
+    let (mut romeo, mut juliet) = pair(&server).await;
+    let mut hidden = server.bind("juliet@example.com/hidden").await;
+    hidden.send("<iq type='get' id='r'><query xmlns='jabber:iq:roster'/></iq>").await;
+    let mut present = server.bind("juliet@example.com/present").await;
+    present.send("<presence><priority>-5</priority></presence>").await;
+    for client in [&mut hidden, &mut present, &mut juliet] {
+        client.received().await;
+    }
+    send(&romeo, "subscribe", JULIET).await;
+    assert_eq!(told(&mut present).await, ["subscribe romeo@example.com"]);
+    assert_eq!(told(&mut hidden).await, [""; 0]);
+    send(&juliet, "subscribed", ROMEO).await;
+    assert_eq!(told(&mut hidden).await, ["push romeo@example.com from"]);
+    assert_eq!(told(&mut present).await, [""; 0]);
+    romeo.received().await;
+    send(&romeo, "unsubscribe", JULIET).await;
+    assert_eq!(told(&mut hidden).await, ["unsubscribe romeo@example.com", "push romeo@example.com none"]);
+    assert_eq!(told(&mut present).await, [""; 0]);
+}
+
+/// RFC 6121 sections 8.5 and 8.5.3.2.2.
+#[tokio::test(start_paused = true)]
+async fn what_reaches_nobody() {
+    let server = TestServer::new().await;
+    let (mut romeo, mut juliet) = pair(&server).await;
+    send(&romeo, "subscribe", "nobody@example.com").await;
+    assert_eq!(told(&mut romeo).await, ["push nobody@example.com none ask"], "as if somebody were there");
+    send(&romeo, "subscribe", "somebody@elsewhere.example").await;
+    let error = romeo.stanzas().await.remove(0).error().expect("an error");
+    assert_eq!(error.condition.as_str(), "remote-server-not-found");
+    send(&romeo, "subscribe", ROMEO).await;
+    romeo.send("<presence type='subscribe'/>").await;
+    assert_eq!(told(&mut romeo).await, ["error "]);
+    server.put_item(JULIET, ROMEO, Subscription::Both).await;
+    juliet.received().await;
+    for type_ in ["subscribed", "unsubscribe", "unsubscribed"] {
+        send(&romeo, type_, "juliet@example.com/no-such-resource").await;
+    }
+    assert!(juliet.received().await.is_empty() && romeo.received().await.is_empty());
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_request_has_a_size() {
+    let server = TestServer::new().await;
+    let (mut romeo, mut juliet) = pair(&server).await;
+    let status = "x".repeat(super::REQUEST_MAX_BYTES);
+    romeo
+        .send(&format!("<presence type='subscribe' to='{JULIET}'><status>{status}</status></presence>"))
+        .await;
+    assert_eq!(told(&mut romeo).await, ["error juliet@example.com"]);
+    assert!(juliet.received().await.is_empty());
+}
+
+/// An account that is removed takes its subscriptions along, and each contact sees it go once.
+#[tokio::test(start_paused = true)]
+async fn an_account_that_is_removed_is_gone_for_its_contacts() {
+    let server = TestServer::new().await;
+    server.befriend(ROMEO, JULIET).await;
+    let (romeo, mut juliet) = pair(&server).await;
+    juliet.received().await;
+    server.directory.remove(&crate::testing::bare(ROMEO)).await.expect("removed");
+    romeo.end().await;
+    assert_eq!(
+        told(&mut juliet).await,
+        [
+            "unsubscribe romeo@example.com",
+            "push romeo@example.com to",
+            "unavailable romeo@example.com/orchard",
+            "unsubscribed romeo@example.com",
+            "push romeo@example.com none"
+        ]
+    );
+}
+
+/// Whoever is logged in is known with its whole roster, and a change says what it makes of that: however long the rosters
+/// are, nothing of them is read for one contact more.
+#[tokio::test(start_paused = true)]
+async fn a_subscription_reads_nothing() {
+    let server = TestServer::new().await;
+    for number in 0..200 {
+        for own in [ROMEO, JULIET] {
+            server.put_item(own, &format!("contact{number}@example.net"), Subscription::Both).await;
+        }
+    }
+    let (mut romeo, mut juliet) = pair(&server).await;
+    server.store.fail_reads(StoreError::Unavailable("nothing is to be read".into()));
+    for (one, other) in [(&romeo, &juliet), (&juliet, &romeo)] {
+        send(one, "subscribe", other.session.jid.bare_str()).await;
+        send(other, "subscribed", one.session.jid.bare_str()).await;
+    }
+    assert_eq!(
+        told(&mut romeo).await,
+        [
+            "push juliet@example.com none ask",
+            "subscribed juliet@example.com",
+            "push juliet@example.com to",
+            "available juliet@example.com/balcony",
+            "subscribe juliet@example.com",
+            "push juliet@example.com both"
+        ]
+    );
+    assert_eq!(
+        told(&mut juliet).await.last().map(String::as_str),
+        Some("available romeo@example.com/orchard")
+    );
+    // Both know it.
+    romeo.send("<presence><show>away</show></presence>").await;
+    assert_eq!(told(&mut juliet).await, ["available romeo@example.com/orchard"]);
+}
+
+/// Rows of rosters that are read for a subscription between people on two nodes, with so many contacts each.
+async fn rows_read_by_two_nodes(contacts: u32) -> usize {
+    let cluster = Box::pin(TestCluster::new(2)).await;
+    for own in [ROMEO, JULIET] {
+        let owner = cluster.nodes[0].account(own).await;
+        for number in 0..contacts {
+            let item = RosterItem {
+                subscription: Subscription::Both,
+                ..RosterItem::new(bare(&format!("contact{number}@example.net")))
+            };
+            cluster
+                .store
+                .write(Write::PutRosterItem { owner, item, limit: u32::MAX })
+                .await
+                .expect("a roster");
+        }
+    }
+    let (mut romeo, mut juliet) = (cluster.login(0, ORCHARD).await, cluster.login(1, BALCONY).await);
+    // Each node has heard of the other's account before.
+    for (one, other) in [(&romeo, JULIET), (&juliet, ROMEO)] {
+        one.send(&format!("<message to='{other}' type='headline'><body>hi</body></message>")).await;
+    }
+    cluster.settle().await;
+    romeo.received().await;
+    juliet.received().await;
+    let before = cluster.store.count_roster_rows();
+    send(&romeo, "subscribe", JULIET).await;
+    cluster.settle().await;
+    assert_eq!(told(&mut juliet).await, ["subscribe romeo@example.com"]);
+    send(&juliet, "subscribed", ROMEO).await;
+    cluster.settle().await;
+    assert!(told(&mut romeo).await.contains(&"available juliet@example.com/balcony".to_owned()));
+    cluster.store.count_roster_rows() - before
+}
+
+/// A node that hears of a change reads what has changed.
+#[tokio::test(start_paused = true)]
+async fn long_rosters_are_not_read_by_other_nodes() {
+    let few = rows_read_by_two_nodes(20).await;
+    let many = rows_read_by_two_nodes(2_000).await;
+    assert!(many <= few && many < 20, "{few} and {many}");
+}
+
+/// All that is known of an account's roster.
+fn known(info: &AccountInfo) -> (u32, RosterVersion, Vec<Contact>) {
+    (info.requests, info.roster, info.contacts().iter().cloned().collect())
+}
+
+/// Whatever is done to rosters, what is remembered afterwards is what would be read.
+#[tokio::test(start_paused = true)]
+async fn what_is_remembered_is_what_would_be_read() {
+    let server = TestServer::new().await;
+    let names = ["romeo@example.com", "juliet@example.com", "nurse@example.com", "paris@example.net"];
+    let mut clients = Vec::new();
+    for name in names {
+        clients.push(server.login(&format!("{name}/here")).await);
+    }
+    // One of them is long enough to be read by its changes.
+    for number in 0..60 {
+        server.put_item(names[0], &format!("contact{number}@example.net"), Subscription::Both).await;
+    }
+    let mut chance = 1_u64;
+    let mut below = |bound: usize| {
+        chance = chance.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
+        (chance >> 33) as usize % bound
+    };
+    for step in 0..300 {
+        let (own, other) = (below(names.len()), names[below(names.len())]);
+        if below(4) == 0 {
+            server.router.refresh_account(&bare(names[own])).await;
+        }
+        let action = below(12);
+        match action {
+            0..8 => {
+                let type_ = ["subscribe", "subscribed", "unsubscribe", "unsubscribed"][action % 4];
+                send(&clients[own], type_, other).await;
+            }
+            8..11 => {
+                let remove = if action == 10 { " subscription='remove'" } else { "" };
+                let item = format!("<item jid='{other}' name='{step}'{remove}/>");
+                let query = format!("<query xmlns='jabber:iq:roster'>{item}</query>");
+                clients[own].send(&format!("<iq type='set' id='s'>{query}</iq>")).await;
+            }
+            _ => server.put_item(names[own], other, Subscription::From).await,
+        }
+        for (name, client) in names.iter().zip(&mut clients) {
+            client.received().await;
+            let read = Accounts::new(server.store.clone(), 1, None).find(&bare(name)).get().await;
+            let read = read.expect("a store").expect("an account");
+            let remembered = client.session.info.load_full().expect("an account");
+            assert_eq!(known(&remembered), known(&read), "{name}, step {step}");
+        }
+    }
+}

@@ -1,0 +1,282 @@
+//! A server for the modules' tests: the router over the memory store, all modules, and clients that are sessions whose
+//! mailboxes the test reads. No sockets, and time stands still (`start_paused`).
+
+mod nodes;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use arc_swap::ArcSwap;
+use cluster::{Boot, Cluster, SingleNode};
+pub use meerkat_base::testing::settle;
+use meerkat_base::time::Clock;
+use meerkat_config::Config;
+use meerkat_router::account_cache::Accounts;
+use meerkat_router::hooks::registry::ModuleRegistry;
+use meerkat_router::session::{ClientConnection, End, MailboxBounds, Session};
+use meerkat_router::{Domains, Handled, Router, StanzaIds};
+use meerkat_services::accounts::Directory;
+use meerkat_services::accounts::hashing::Passwords;
+use meerkat_services::bytestreams::Proxy;
+use meerkat_services::devices::Devices;
+use meerkat_services::invites::Invites;
+use meerkat_services::uploads::{BlobStores, Uploads};
+use meerkat_storage::disk::Disk;
+use meerkat_storage::jobs::expiry_clock::ExpiryClock;
+use meerkat_storage::memory::Memory;
+use meerkat_storage::{AccountNumber, RosterItem, Store, Subscription, Users, Write, Written};
+use meerkat_telemetry::metrics::Metrics;
+use xmpp_core::{BareJid, Jid, Stanza};
+
+use crate::Parts;
+use crate::push::Push;
+use crate::push::gateway::{Gateway, webpush};
+pub use nodes::TestCluster;
+
+pub struct TestServer {
+    pub router: Arc<Router>,
+    pub store: Arc<Memory>,
+    pub directory: Arc<Directory>,
+    /// The configuration as a reload would replace it.
+    pub live: Arc<ArcSwap<Config>>,
+}
+
+impl TestServer {
+    /// Serves `example.com` and `example.net`.
+    pub async fn new() -> TestServer {
+        TestServer::with(Config::default(), meerkat_router::Save::Always).await
+    }
+
+    /// With another configuration than the default one.
+    pub async fn configured(configure: impl FnOnce(&mut Config)) -> TestServer {
+        let mut config = Config::default();
+        configure(&mut config);
+        TestServer::with(config, meerkat_router::Save::Always).await
+    }
+
+    pub async fn with(config: Config, save: meerkat_router::Save) -> TestServer {
+        TestServer::on(config, save, Arc::new(Memory::new()), Arc::new(SingleNode::new(Boot(1))), |_| {})
+            .await
+    }
+
+    /// With hooks of the test's own beside those of the modules.
+    pub async fn hooked(add: impl FnOnce(&mut ModuleRegistry)) -> TestServer {
+        let (store, cluster) = (Arc::new(Memory::new()), Arc::new(SingleNode::new(Boot(1))));
+        TestServer::on(Config::default(), meerkat_router::Save::Always, store, cluster, add).await
+    }
+
+    /// One node of several, which share the store.
+    async fn on(
+        mut config: Config,
+        save: meerkat_router::Save,
+        store: Arc<Memory>,
+        cluster: Arc<dyn Cluster>,
+        add_hooks: impl FnOnce(&mut ModuleRegistry),
+    ) -> TestServer {
+        // What is taken is gone, for these tests to see; archives have scenarios of their own.
+        config.modules.mam.enabled = false;
+        // Nobody guesses these passwords, and each round costs time.
+        config.auth.scram_iterations = 1;
+        let domain = meerkat_router::Domain { save, strict_iq: false };
+        let by_name = ["example.com", "example.net"].map(|name| (name.to_owned(), domain.clone()));
+        let domains = Domains {
+            default: "example.com".to_owned(),
+            by_name: by_name.into_iter().collect(),
+            ..Domains::default()
+        };
+        let router = Router::new(
+            store.clone(),
+            cluster,
+            Clock::runtime(),
+            Arc::new(Metrics::default()),
+            Default::default(),
+            domains,
+            StanzaIds::new(&[7; 16]),
+            Accounts::new(store.clone(), 1000, None),
+        );
+        let config = Arc::new(config);
+        router.routes.config.store(config.clone());
+        let live = Arc::new(ArcSwap::new(config.clone()));
+        let directory = Arc::new(Directory::new(&router, Arc::new(Passwords::new(1, 64)), live.clone()));
+        let uploads = Uploads::new(
+            store.clone(),
+            BlobStores::new(Arc::new(Disk::new("/nonexistent")), vec![], &Arc::default()),
+            live.clone(),
+            Arc::new(ExpiryClock::new(Clock::runtime())),
+            &[7; 32],
+            directory.removals.clone(),
+        );
+        let uploads = Arc::new(uploads);
+        let gateway =
+            Gateway::new(&config.modules.push, &webpush::new_key(), router.clock).expect("no files");
+        let parts = Parts {
+            devices: Arc::new(Devices::new(&router, directory.clone(), live.clone(), &[7; 32], &[8; 32])),
+            invites: Arc::new(Invites::new(&router, live.clone(), uploads.clone())),
+            push: Arc::new(Push::new(live.clone(), gateway)),
+            proxy: Arc::new(Proxy::new(live.clone(), router.metrics.clone())),
+            config,
+            live: live.clone(),
+            store: store.clone(),
+            directory: directory.clone(),
+            uploads,
+            rooms: crate::muc::Rooms::start(&router, live.clone(), &[7; 32]),
+            pubsub: crate::pubsub::Pubsub::start(&router, live.clone()),
+            events: None,
+        };
+        let mut modules = crate::install(&parts).expect("modules that do not contradict each other");
+        add_hooks(&mut modules);
+        router.set_modules(modules);
+        TestServer { router, store, directory, live }
+    }
+
+    /// The account's number; it is made if it is not there.
+    pub async fn account(&self, jid: &str) -> AccountNumber {
+        let jid = bare(jid);
+        if let Some(account) = self.store.account(&jid).await.expect("a store") {
+            return account.number;
+        }
+        let write =
+            Write::CreateAccount { jid: jid.clone(), secrets: Vec::new(), time: 0, roster_epoch: 0xe };
+        let change = self.router.accounts.begin(std::slice::from_ref(&jid)).await;
+        let written = self.store.write(write).await;
+        change.end(&written, &[]).await;
+        match written.expect("a store") {
+            Written::Account(number) => number,
+            other => panic!("{other:?}"),
+        }
+    }
+
+    /// A bound session, which has said nothing yet. Its account is made if it is not there.
+    pub async fn bind(&self, jid: &str) -> Client {
+        self.try_bind(jid).await.expect("a table")
+    }
+
+    /// None: there is no majority of nodes.
+    pub async fn try_bind(&self, jid: &str) -> Option<Client> {
+        let account = self.account(Jid::parse(jid).expect("an address").bare_str()).await;
+        let session = session(jid, &*self.router.cluster, account);
+        self.router.sessions.insert(session.clone());
+        let Ok(opened) = self.router.cluster.open(&session.jid, session.id).await else {
+            self.router.sessions.remove(session.id);
+            return None;
+        };
+        if let Some(old) = opened.replaced {
+            self.router.end_session(old, End::Replaced, Duration::from_millis(300)).await;
+        }
+        for (_, hook) in &self.router.modules().session {
+            hook.on_bound(&session, &self.router).get().await;
+        }
+        Some(Client { session, router: self.router.clone() })
+    }
+
+    /// A session that is available and interested in its roster; what it was told so far is gone.
+    pub async fn login(&self, jid: &str) -> Client {
+        let mut client = self.bind(jid).await;
+        client.send("<iq type='get' id='roster'><query xmlns='jabber:iq:roster'/></iq>").await;
+        client.send("<presence/>").await;
+        client.received().await;
+        client
+    }
+
+    /// Each sees the other's presence.
+    pub async fn befriend(&self, one: &str, other: &str) {
+        self.put_item(one, other, Subscription::Both).await;
+        self.put_item(other, one, Subscription::Both).await;
+    }
+
+    pub async fn put_item(&self, owner: &str, contact: &str, subscription: Subscription) {
+        let number = self.account(owner).await;
+        let item = RosterItem { subscription, ..RosterItem::new(bare(contact)) };
+        let write = Write::PutRosterItem { owner: number, item, limit: 10_000 };
+        self.router.change_rosters(&[bare(owner)], write).await.expect("a roster");
+    }
+}
+
+pub struct Client {
+    pub session: Arc<Session>,
+    router: Arc<Router>,
+}
+
+impl Client {
+    /// As its connection would: with its own address as `from`.
+    pub async fn send(&self, xml: &str) -> Handled {
+        let mut stanza = Stanza::read(xml.as_bytes()).expect(xml);
+        stanza.from = Some(self.session.jid.clone());
+        let handled = self.router.submit(&self.session, stanza).await;
+        if handled == Handled::Now {
+            self.session.inbound.handled_now();
+        }
+        handled
+    }
+
+    /// Everything it was given since it was asked last, taken by this.
+    pub async fn stanzas(&mut self) -> Vec<Stanza> {
+        settle().await;
+        let mut stanzas = Vec::new();
+        while let Some(delivery) = self.session.take() {
+            self.session.unqueued(&delivery);
+            delivery.acknowledge();
+            if let Some(id) = delivery.saved
+                && self.session.release(id)
+            {
+                self.router.store.acknowledged(self.session.account, id);
+            }
+            stanzas.push(delivery.stanza.clone());
+        }
+        stanzas
+    }
+
+    /// The same as text, without the numbers of pushes.
+    pub async fn received(&mut self) -> Vec<String> {
+        self.stanzas().await.iter().map(text).collect()
+    }
+
+    /// Sends an IQ with this child, and gives what its answer has inside, or type and condition of the
+    /// error. Its envelope is checked.
+    pub async fn ask(&mut self, type_: &str, to: Option<&str>, child: &str) -> String {
+        let to_attribute = to.map(|to| format!(" to='{to}'")).unwrap_or_default();
+        self.send(&format!("<iq id='asked' type='{type_}'{to_attribute}>{child}</iq>")).await;
+        let stanzas = self.stanzas().await;
+        let [answer] = stanzas.as_slice() else { panic!("not one answer to {child}: {stanzas:?}") };
+        assert_eq!(answer.id.as_deref(), Some("asked"));
+        assert_eq!(answer.to.as_ref(), Some(&self.session.jid));
+        assert_eq!(answer.from.as_ref().map(Jid::as_str), to);
+        match answer.error() {
+            Some(error) => format!("{} {}", error.type_.as_str(), error.condition.as_str()),
+            None => String::from_utf8_lossy(answer.payload.bytes()).into_owned(),
+        }
+    }
+
+    /// Another hand on the same session.
+    pub fn again(&self) -> Client {
+        Client { session: self.session.clone(), router: self.router.clone() }
+    }
+
+    /// Its connection is gone, for good.
+    pub async fn end(self) {
+        self.session.end(End::Lost);
+        let left = std::iter::from_fn(|| self.session.take()).collect();
+        self.router.close_session(&self.session, End::Lost, left).await;
+    }
+}
+
+pub fn text(stanza: &Stanza) -> String {
+    let mut stanza = stanza.clone();
+    if stanza.id.as_deref().is_some_and(|id| id.starts_with("push-")) {
+        stanza.id = Some("push".into());
+    }
+    let mut xml = Vec::new();
+    stanza.write(&mut xml);
+    String::from_utf8(xml).expect("text")
+}
+
+fn session(jid: &str, cluster: &dyn Cluster, account: AccountNumber) -> Arc<Session> {
+    let jid = Jid::parse(jid).expect("an address");
+    let address = ([127, 0, 0, 1], 0).into();
+    let peer = ClientConnection { address, encrypted: true, local_origin: None, mechanism: "PLAIN" };
+    Session::new(jid, cluster.next_session(), account, 0, peer, MailboxBounds::new(4096, 1 << 20))
+}
+
+pub fn bare(jid: &str) -> BareJid {
+    BareJid::parse(jid).expect("a bare address")
+}

@@ -1,0 +1,111 @@
+use std::sync::Arc;
+use std::time::Duration;
+
+use meerkat_base::time::DAY;
+use meerkat_router::Router;
+use meerkat_router::federation::route_address;
+use meerkat_router::federation::*;
+use meerkat_router::hooks::{Answer, OnReceived, RoutedStanza, Verdict};
+use meerkat_storage::Users;
+use parking_lot::Mutex;
+use xmpp_core::{Stanza, Type};
+
+use crate::testing::{TestCluster, TestServer, settle};
+
+/// A hook that notes the id of each stanza, and takes a second for the one named `slow`.
+#[derive(Default)]
+struct Notes(Mutex<Vec<String>>);
+
+impl OnReceived for Notes {
+    fn on_received<'a>(&'a self, routed: &'a mut RoutedStanza, _: &'a Arc<Router>) -> Answer<'a, Verdict> {
+        let id = routed.stanza.id.as_deref().unwrap_or("end").to_owned();
+        Answer::later(async move {
+            if id == "slow" {
+                tokio::time::sleep(Duration::from_secs(1)).await;
+            }
+            self.0.lock().push(id);
+            Verdict::Done
+        })
+    }
+}
+
+async fn with_notes() -> (TestServer, Arc<Notes>) {
+    let notes = Arc::new(Notes::default());
+    (TestServer::hooked(|modules| modules.received.insert(0, ("notes", notes.clone()))).await, notes)
+}
+
+fn arrive(inbound: &Arc<RemoteInbound>, server: &TestServer, xml: &str) {
+    inbound.submit(&server.router, Stanza::read(xml.as_bytes()).unwrap(), None);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_slow_stanza_holds_up_its_own_lane_and_h_and_nothing_else() {
+    let (server, notes) = with_notes().await;
+    let inbound = RemoteInbound::new(Arc::default(), None);
+    let others = (1..=8).map(|sender| ("other", sender));
+    for (id, sender) in [("slow", 0), ("behind", 0)].into_iter().chain(others) {
+        arrive(
+            &inbound,
+            &server,
+            &format!("<message id='{id}' from='{sender}@far.example' to='example.com'/>"),
+        );
+    }
+    settle().await;
+    assert_eq!((notes.0.lock()[0].as_str(), inbound.handled()), ("other", 0));
+    tokio::time::sleep(Duration::from_secs(2)).await;
+    notes.0.lock().retain(|id| id != "other");
+    assert_eq!((notes.0.lock().join(" ").as_str(), inbound.handled()), ("slow behind", 10));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_busy_room_does_not_end_a_session_that_reads_its_backlog() {
+    let server = TestServer::new().await;
+    let inbound = RemoteInbound::new(Arc::default(), None);
+    let mut juliet = server.login("juliet@example.com/balcony").await;
+    juliet.session.begin_backlog();
+    for _ in 0..2000 {
+        arrive(
+            &inbound,
+            &server,
+            "<message type='groupchat' from='hall@far.example/a' to='juliet@example.com/balcony'/>",
+        );
+    }
+    assert_eq!((juliet.stanzas().await.len(), juliet.session.ended()), (2000, None));
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_sweep_opens_a_route_for_which_something_waits_and_removes_an_unused_account() {
+    let server = TestServer::new().await;
+    let router = &server.router;
+    let mut opened = server.router.routes.federate();
+    let [unused, used] =
+        ["old.example", "far.example"].map(|theirs| route_address("example.com", theirs).unwrap());
+    for address in [&unused, &used] {
+        server.account(address.bare_str()).await;
+    }
+    assert!(router.now() > 30 * DAY, "both were made in 1970");
+    server
+        .login("juliet@example.com/a")
+        .await
+        .send("<message to='a@far.example'><body>a</body></message>")
+        .await;
+    opened.recv().await.unwrap();
+    router.routes.by_address.write().clear();
+
+    let _ = tokio::time::timeout(Duration::from_secs(200), router.clone().sweep_routes()).await;
+    assert_eq!(opened.try_recv().unwrap().address, used);
+    assert!(
+        server.store.account(&used.bare()).await.unwrap().is_some_and(|account| account.banned.is_none())
+    );
+    assert!(server.store.account(&unused.bare()).await.unwrap().is_none());
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_cluster_with_older_nodes_has_no_routes_and_says_why() {
+    let cluster = TestCluster::reading(2, WIRE_VERSION - 1).await;
+    let _opened = cluster.nodes[0].router.routes.federate();
+    let mut juliet = cluster.login(0, "juliet@example.com/a").await;
+    juliet.send("<message to='a@far.example'><body>a</body></message>").await;
+    let answer = &juliet.stanzas().await[0];
+    assert!(answer.type_ == Type::Error && answer.error().unwrap().text.unwrap().contains("upgrade"));
+}

@@ -1,0 +1,348 @@
+//! A play that nobody wrote: clients on all nodes send, come and go, while nodes are cut off, killed and
+//! started again, all by a seed. At the end, when everything is whole again, nothing may be missing: one file per
+//! invariant.
+//!
+//! `MEERKAT_SEED=17` acts as this seed does, `MEERKAT_SEEDS=1000` runs more of them than a build.
+
+mod never_twice;
+mod nobody_left_waiting;
+mod nothing_lost;
+mod order_per_pair;
+mod presence_is_true;
+mod tables_agree;
+mod unavailable_once;
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use meerkat_router::Handled;
+use xmpp_core::{Kind, Type};
+
+use crate::testing::{Client, TestCluster};
+
+const ACCOUNTS: usize = 5;
+const ACTS: usize = 50;
+
+/// A client, and what it has seen.
+struct Player {
+    name: String,
+    node: usize,
+    client: Client,
+    is_available: bool,
+    /// Numbers of messages, in the order in which they came, live or later.
+    got: Vec<(u64, bool)>,
+    senders: BTreeMap<u64, String>,
+    /// The last presence of each full address that it was shown: its number, or gone.
+    seen: BTreeMap<String, Option<String>>,
+    /// A client that went, and had gone before.
+    gone_twice: Vec<String>,
+}
+
+struct Play {
+    cluster: TestCluster,
+    chance: u64,
+    is_up: Vec<bool>,
+    players: Vec<Player>,
+    /// Those whose part is over.
+    past: Vec<Player>,
+    /// Messages that were saved, and for whom.
+    saved: BTreeMap<u64, String>,
+    next: u64,
+    script: Vec<String>,
+}
+
+impl Play {
+    async fn new(nodes: u32, seed: u64) -> Play {
+        let cluster = TestCluster::seeded(nodes, seed).await;
+        for one in 0..ACCOUNTS {
+            for other in 0..one {
+                cluster.nodes[0].befriend(&account(one), &account(other)).await;
+            }
+        }
+        let is_up = vec![true; nodes as usize];
+        let (players, past, saved) = (Vec::new(), Vec::new(), BTreeMap::new());
+        Play { cluster, chance: seed, is_up, players, past, saved, next: 0, script: Vec::new() }
+    }
+
+    /// SplitMix64.
+    fn draw(&mut self, below: usize) -> usize {
+        self.chance = self.chance.wrapping_add(0x9e37_79b9_7f4a_7c15);
+        let mut mixed = self.chance;
+        mixed = (mixed ^ (mixed >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
+        mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
+        ((mixed ^ (mixed >> 31)) % below.max(1) as u64) as usize
+    }
+
+    async fn act(&mut self) {
+        match self.draw(20) {
+            0..=4 => self.log_in().await,
+            5 => self.log_out(),
+            6..=12 => self.send().await,
+            13..=14 => self.change_presence().await,
+            15 => self.cut(),
+            16 => {
+                self.script.push("heal".into());
+                self.cluster.network.heal();
+            }
+            17 => self.kill().await,
+            18 => self.restart().await,
+            _ => {
+                let pause = [10, 500, 6_000][self.draw(3)];
+                tokio::time::sleep(Duration::from_millis(pause)).await;
+            }
+        }
+        let reader = self.draw(self.players.len());
+        if let Some(player) = self.players.get_mut(reader) {
+            player.read().await;
+        }
+        self.clear();
+    }
+
+    async fn log_in(&mut self) {
+        let (node, name) = (self.draw(self.is_up.len()), account(self.draw(ACCOUNTS)));
+        if !self.is_up[node] {
+            return;
+        }
+        let jid = format!("{name}/r{}", self.draw(2));
+        self.script.push(format!("{jid} logs in on {node}"));
+        let Some(client) = self.cluster.nodes[node].try_bind(&jid).await else { return };
+        let mut player = Player::new(jid, node, client);
+        player.show(&mut self.next).await;
+        self.players.push(player);
+    }
+
+    fn log_out(&mut self) {
+        let at = self.draw(self.players.len());
+        if let Some(player) = self.players.get(at) {
+            self.script.push(format!("{} leaves", player.name));
+            player.client.session.end(meerkat_router::session::End::Closed);
+        }
+    }
+
+    async fn send(&mut self) {
+        let (at, to) = (self.draw(self.players.len()), account(self.draw(ACCOUNTS)));
+        let address = if self.draw(4) == 0 { format!("{to}/r{}", self.draw(2)) } else { to.clone() };
+        let Some(player) = self.players.get_mut(at) else { return };
+        self.next += 1;
+        let number = self.next;
+        self.script.push(format!("{} sends {number} to {address}", player.name));
+        let message = format!("<message to='{address}' type='chat' id='{number}'><body>x</body></message>");
+        if player.client.send(&message).await == Handled::AfterCommit {
+            tokio::time::sleep(Duration::from_millis(5)).await;
+            assert!(player.client.session.inbound.is_empty());
+        }
+        self.saved.insert(number, to);
+    }
+
+    async fn change_presence(&mut self) {
+        let (at, leaves) = (self.draw(self.players.len()), self.draw(4) == 0);
+        let Some(player) = self.players.get_mut(at) else { return };
+        self.script.push(format!("{} is {}", player.name, if leaves { "gone" } else { "there" }));
+        match leaves {
+            true => {
+                player.client.send("<presence type='unavailable'/>").await;
+                player.is_available = false;
+                player.read().await;
+                player.seen.clear();
+            }
+            false => player.show(&mut self.next).await,
+        }
+    }
+
+    fn cut(&mut self) {
+        let (one, other) = (self.draw(self.is_up.len()), self.draw(self.is_up.len()));
+        self.script.push(format!("cut off {one} {other}"));
+        self.cluster.cut_off(&[one, other]);
+    }
+
+    async fn kill(&mut self) {
+        let node = self.draw(self.is_up.len());
+        // A majority lives, or nothing can go on.
+        let up = self.is_up.iter().filter(|is_up| **is_up).count();
+        if self.is_up[node] && (up - 1) * 2 > self.is_up.len() {
+            self.script.push(format!("kill {node}"));
+            self.is_up[node] = false;
+            self.cluster.kill(node).await;
+            self.past.extend(self.players.extract_if(.., |player| player.node == node));
+        }
+    }
+
+    async fn restart(&mut self) {
+        if let Some(node) = self.is_up.iter().position(|is_up| !is_up) {
+            self.script.push(format!("restart {node}"));
+            self.cluster.restart(node).await;
+            self.is_up[node] = true;
+        }
+    }
+
+    /// The end of a session, as its own task does it.
+    fn clear(&mut self) {
+        let ended = self.players.extract_if(.., |player| player.client.session.ended().is_some());
+        for player in ended.collect::<Vec<_>>() {
+            let ending = player.client.again();
+            tokio::spawn(async move { ending.end().await });
+            self.past.push(player);
+        }
+    }
+
+    async fn close(&mut self) {
+        self.cluster.network.heal();
+        while self.is_up.contains(&false) {
+            self.restart().await;
+        }
+        for _ in 0..20 {
+            tokio::time::sleep(Duration::from_secs(1)).await;
+            self.clear();
+        }
+        for player in &mut self.players {
+            player.read().await;
+        }
+    }
+
+    /// All that must be so whatever happened, a file for each.
+    async fn check(&self) {
+        tables_agree::check(self);
+        never_twice::check(self);
+        order_per_pair::check(self);
+        nothing_lost::check(self).await;
+        nobody_left_waiting::check(self);
+        presence_is_true::check(self);
+        unavailable_once::check(self);
+    }
+
+    /// Those who are there at the end, and those who were.
+    fn everybody(&self) -> impl Iterator<Item = &Player> {
+        self.players.iter().chain(&self.past)
+    }
+
+    fn has_arrived(&self, number: u64, account: &str) -> bool {
+        let mut of_account = self.everybody().filter(|player| player.is_of(account));
+        of_account.any(|player| player.got.iter().any(|(got, _)| *got == number))
+    }
+}
+
+impl Drop for Play {
+    fn drop(&mut self) {
+        if std::thread::panicking() {
+            eprintln!("{}", self.script.join("\n"));
+        }
+    }
+}
+
+impl Player {
+    fn new(name: String, node: usize, client: Client) -> Player {
+        let (got, senders, seen) = (Vec::new(), BTreeMap::new(), BTreeMap::new());
+        Player { name, node, client, is_available: false, got, senders, seen, gone_twice: Vec::new() }
+    }
+
+    fn is_of(&self, account: &str) -> bool {
+        self.name.strip_prefix(account).is_some_and(|rest| rest.starts_with('/'))
+    }
+
+    async fn show(&mut self, next: &mut u64) {
+        *next += 1;
+        let presence = format!("<presence><status>{next}</status></presence>");
+        self.client.send(&presence).await;
+        self.is_available = self.client.session.is_available();
+    }
+
+    async fn read(&mut self) {
+        for stanza in self.client.stanzas().await {
+            let from = stanza.from.as_ref().map(|from| from.as_str().to_owned()).unwrap_or_default();
+            match (stanza.kind, stanza.type_) {
+                (Kind::Message, Type::Chat) => {
+                    let number = stanza.id.as_deref().and_then(|id| id.parse().ok()).expect("a number");
+                    let is_live = !stanza.payload.has("delay", xmpp_core::ns::DELAY);
+                    self.got.push((number, is_live));
+                    self.senders.insert(number, from);
+                }
+                (Kind::Presence, Type::None) => _ = self.seen.insert(from, Some(status(&stanza))),
+                (Kind::Presence, Type::Unavailable) => {
+                    let before = self.seen.insert(from.clone(), None);
+                    self.gone_twice.extend((before == Some(None)).then_some(from));
+                }
+                _ => {}
+            }
+        }
+    }
+}
+
+fn status(stanza: &xmpp_core::Stanza) -> String {
+    stanza.payload.text_of("status", xmpp_core::ns::CLIENT).unwrap_or_default()
+}
+
+fn account(number: usize) -> String {
+    format!("user{number}@example.com")
+}
+
+async fn play(nodes: u32, seed: u64) {
+    let mut play = Play::new(nodes, seed).await;
+    for _ in 0..ACTS {
+        play.act().await;
+    }
+    play.close().await;
+    play.check().await;
+}
+
+/// Says which seed failed, and what was done.
+fn run(nodes: u32, usual: u64) {
+    let number = |name| std::env::var(name).ok().and_then(|value| value.parse::<u64>().ok());
+    let seeds = match (number("MEERKAT_SEED"), number("MEERKAT_SEEDS")) {
+        (Some(seed), _) => seed..seed + 1,
+        (None, seeds) => 0..seeds.unwrap_or(usual),
+    };
+    seeds.for_each(|seed| run_one(nodes, seed));
+}
+
+fn run_one(nodes: u32, seed: u64) {
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().start_paused(true).build();
+    let ended = std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| {
+        runtime.expect("a runtime").block_on(play(nodes, seed));
+    }));
+    if let Err(panic) = ended {
+        eprintln!("{nodes} nodes, MEERKAT_SEED={seed} fails");
+        std::panic::resume_unwind(panic);
+    }
+}
+
+/// Seed 33 of five nodes: a node is declared down and back while it reads in the log that another one is gone. Its
+/// own sessions are not in its table in that moment.
+#[test]
+fn a_node_that_learns_of_its_own_end_and_anothers_at_once() {
+    run_one(5, 33);
+}
+
+/// Seed 10 of three nodes: a session is replaced elsewhere, and its node dies before it could say so.
+#[test]
+fn a_node_that_dies_with_a_session_that_was_just_replaced() {
+    run_one(3, 10);
+}
+
+/// Seed 73 of three nodes: two nodes come back at once, and one reads of the other's end when that has shown itself
+/// again.
+#[test]
+fn a_node_that_reads_of_anothers_end_behind_its_return() {
+    run_one(3, 73);
+}
+
+/// Seed 139 of five nodes: a client is told to try its presence again, does so, and the first try reaches the table in
+/// that moment.
+#[test]
+fn a_presence_that_settles_late_while_its_client_tries_again() {
+    run_one(5, 139);
+}
+
+#[test]
+fn three_nodes() {
+    run(3, 6);
+}
+
+#[test]
+fn five_nodes() {
+    run(5, 2);
+}
+
+#[test]
+fn nine_nodes() {
+    run(9, 1);
+}

@@ -1,0 +1,21 @@
+//! A committed message arrives, or waits for the next session.
+
+use std::collections::BTreeSet;
+
+use meerkat_storage::{MessageId, OfflineQueue};
+
+use super::Play;
+
+pub async fn check(play: &Play) {
+    for (number, to) in &play.saved {
+        let is_there = play.has_arrived(*number, to) || waits(play, to).await.contains(number);
+        assert!(is_there, "{number} to {to} is lost");
+    }
+}
+
+async fn waits(play: &Play, account: &str) -> BTreeSet<u64> {
+    let number = play.cluster.nodes[0].account(account).await;
+    let waiting = play.cluster.store.waiting(number, MessageId(0), 1_000).await.expect("a store");
+    let stanzas = waiting.iter().map(|saved| xmpp_core::Stanza::read(&saved.stanza).expect("a stanza"));
+    stanzas.filter_map(|stanza| stanza.id.as_deref().and_then(|id| id.parse().ok())).collect()
+}

@@ -1,0 +1,336 @@
+//! Nodes that die, or are cut off, are declared down and come back: what clients notice of it.
+
+use cluster::{Entry, LostSession, NodeId, Presence, SessionId};
+use meerkat_router::session::End;
+use meerkat_storage::Subscription;
+use xmpp_core::Jid;
+
+use crate::testing::{Client, TestCluster, TestServer};
+
+const ROMEO: &str = "romeo@example.com";
+const JULIET: &str = "juliet@example.com";
+const GONE: &str = "<presence from='romeo@example.com/orchard' to='juliet@example.com' type='unavailable'/>";
+
+async fn told(client: &mut Client) -> String {
+    client.received().await.concat()
+}
+
+fn message(to: &str, body: &str) -> String {
+    format!("<message to='{to}' type='chat'><body>{body}</body></message>")
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_dead_nodes_sessions_are_gone_once_for_contacts_and_for_whom_presence_was_directed_to() {
+    let cluster = TestCluster::new(3).await;
+    cluster.nodes[0].befriend(ROMEO, JULIET).await;
+    let mut juliet = cluster.login(1, "juliet@example.com/balcony").await;
+    let mut tablet = cluster.login(2, "juliet@example.com/tablet").await;
+    let mut nurse = cluster.login(1, "nurse@example.com/hall").await;
+    let mut paris = cluster.login(2, "paris@example.com/street").await;
+    let mut own = cluster.login(2, "romeo@example.com/phone").await;
+    let romeo = cluster.login(0, "romeo@example.com/orchard").await;
+    cluster.nodes[0].bind("romeo@example.com/silent").await;
+    romeo.send("<presence to='nurse@example.com/hall'/>").await;
+    romeo.send("<presence to='juliet@example.com/balcony'/>").await;
+    cluster.settle().await;
+    for client in [&mut juliet, &mut tablet, &mut nurse, &mut own] {
+        assert!(told(client).await.contains("orchard"), "{}", client.session.jid);
+    }
+    told(&mut paris).await;
+    cluster.kill(0).await;
+    cluster.until_missed().await;
+    for client in [&mut juliet, &mut tablet, &mut nurse, &mut own] {
+        let got = told(client).await;
+        assert_eq!(got.matches("type='unavailable'").count(), 1, "{}: {got}", client.session.jid);
+        assert!(got.contains("romeo@example.com/orchard") && !got.contains("silent"), "{got}");
+    }
+    assert_eq!(told(&mut paris).await, "");
+    for node in [1, 2] {
+        let entries = cluster.nodes[node].router.cluster.find(&crate::testing::bare(ROMEO));
+        assert!(entries.iter().all(|entry| entry.session.node.0 != 1), "{entries:?}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn who_blocks_is_not_seen_to_go() {
+    let cluster = TestCluster::new(3).await;
+    cluster.nodes[0].befriend(ROMEO, JULIET).await;
+    let mut juliet = cluster.login(1, "juliet@example.com/balcony").await;
+    let romeo = cluster.login(0, "romeo@example.com/orchard").await;
+    romeo.send("<iq type='set' id='b'><block xmlns='urn:xmpp:blocking'><item jid='juliet@example.com'/></block></iq>").await;
+    cluster.settle().await;
+    told(&mut juliet).await;
+    cluster.kill(0).await;
+    cluster.until_missed().await;
+    assert_eq!(told(&mut juliet).await, "");
+}
+
+#[tokio::test(start_paused = true)]
+async fn requests_to_a_dead_node_are_answered_once() {
+    let cluster = TestCluster::new(3).await;
+    let mut romeo = cluster.login(1, "romeo@example.com/orchard").await;
+    let _juliet = cluster.login(0, "juliet@example.com/balcony").await;
+    let ask = |id: &str| {
+        format!(
+            "<iq to='juliet@example.com/balcony' type='get' id='{id}'><query xmlns='jabber:iq:version'/></iq>"
+        )
+    };
+    romeo.send(&ask("arrived")).await;
+    cluster.settle().await;
+    cluster.kill(0).await;
+    // This one never arrives.
+    romeo.send(&ask("lost")).await;
+    cluster.until_missed().await;
+    let got = told(&mut romeo).await;
+    for id in ["arrived", "lost"] {
+        assert_eq!(got.matches(&format!("id='{id}'")).count(), 1, "{got}");
+    }
+    assert_eq!(got.matches("service-unavailable").count(), 2, "{got}");
+    // It is not in the table any more.
+    romeo.send(&ask("late")).await;
+    assert!(told(&mut romeo).await.contains("service-unavailable"));
+}
+
+#[tokio::test(start_paused = true)]
+async fn what_a_dead_nodes_session_had_not_taken_goes_to_the_next_one_and_what_it_saved_is_found() {
+    let cluster = TestCluster::new(3).await;
+    // The first willing one, and another.
+    let _phone = cluster.login(0, "juliet@example.com/phone").await;
+    let mut balcony = cluster.login(1, "juliet@example.com/balcony").await;
+    let romeo = cluster.login(2, "romeo@example.com/orchard").await;
+    let paris = cluster.login(0, "paris@example.com/street").await;
+    romeo.send(&message("juliet@example.com/phone", "one")).await;
+    cluster.settle().await;
+    assert_eq!(told(&mut balcony).await, "");
+    // Saved, but its peer message does not leave any more.
+    cluster.network.cut_one_way(NodeId(1), NodeId(2));
+    romeo.send(&message("juliet@example.com/phone", "two")).await;
+    paris.send(&message("juliet@example.com/balcony", "three")).await;
+    cluster.settle().await;
+    cluster.kill(0).await;
+    cluster.network.heal();
+    cluster.until_missed().await;
+    let mut got = balcony.received().await;
+    got.retain(|stanza| stanza.starts_with("<message"));
+    let bodies = ["one", "two", "three"];
+    assert_eq!(got.len(), 3, "{got:?}");
+    assert!(
+        got.iter().zip(bodies).all(|(stanza, body)| stanza.contains(&format!("<body>{body}"))),
+        "{got:?}"
+    );
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_restarted_node_has_none_of_its_sessions_and_its_users_come_back() {
+    let mut cluster = TestCluster::new(3).await;
+    cluster.nodes[0].befriend(ROMEO, JULIET).await;
+    let mut juliet = cluster.login(1, "juliet@example.com/balcony").await;
+    let _romeo = cluster.login(0, "romeo@example.com/orchard").await;
+    cluster.settle().await;
+    told(&mut juliet).await;
+    // So quickly that nobody has missed it.
+    cluster.kill(0).await;
+    cluster.restart(0).await;
+    cluster.until_missed().await;
+    assert_eq!(told(&mut juliet).await, GONE);
+    let mut romeo = cluster.login(0, "romeo@example.com/orchard").await;
+    let got = told(&mut juliet).await;
+    assert!(got.contains("orchard") && !got.contains("unavailable"), "{got}");
+    juliet.send(&message("romeo@example.com", "welcome")).await;
+    cluster.settle().await;
+    assert!(told(&mut romeo).await.contains("welcome"));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_node_that_was_cut_off_comes_back_with_its_sessions_and_both_sides_see_what_is_so() {
+    let cluster = TestCluster::new(3).await;
+    cluster.nodes[0].befriend(ROMEO, JULIET).await;
+    cluster.nodes[0].befriend(ROMEO, "nurse@example.com").await;
+    let mut juliet = cluster.login(1, "juliet@example.com/balcony").await;
+    let nurse = cluster.login(1, "nurse@example.com/hall").await;
+    let mut romeo = cluster.login(0, "romeo@example.com/orchard").await;
+    romeo.send("<presence to='juliet@example.com/balcony'/>").await;
+    cluster.settle().await;
+    told(&mut juliet).await;
+    told(&mut romeo).await;
+    cluster.cut_off(&[0]);
+    cluster.until_missed().await;
+    assert_eq!(told(&mut juliet).await.matches("unavailable").count(), 1);
+    // Each side goes on. What the cut-off one says is of the past.
+    romeo.send("<presence><show>away</show></presence>").await;
+    romeo.send(&message("juliet@example.com", "from behind")).await;
+    juliet.send(&message("romeo@example.com", "are you there")).await;
+    juliet.send("<presence><show>dnd</show></presence>").await;
+    nurse.end().await;
+    tokio::time::sleep(std::time::Duration::from_secs(2)).await;
+    assert!(!told(&mut juliet).await.contains("romeo"));
+    cluster.network.heal();
+    tokio::time::sleep(std::time::Duration::from_secs(10)).await;
+    let got = told(&mut juliet).await;
+    assert_eq!(got.matches("<presence").count(), 1, "{got}");
+    assert!(got.contains("away") && got.contains("from behind") && !got.contains("unavailable"), "{got}");
+    let got = told(&mut romeo).await;
+    assert!(got.contains("are you there") && got.contains("dnd"), "{got}");
+    assert_eq!(
+        got.matches("<presence from='nurse@example.com/hall' to='romeo@example.com' type='unavailable'/>")
+            .count(),
+        1,
+        "{got}"
+    );
+    assert_eq!(got.matches("unavailable").count(), 1, "{got}");
+}
+
+#[tokio::test(start_paused = true)]
+async fn who_bound_elsewhere_during_a_cut_replaces_the_session_behind_it() {
+    let cluster = TestCluster::new(3).await;
+    cluster.nodes[0].befriend(ROMEO, JULIET).await;
+    let mut juliet = cluster.login(1, "juliet@example.com/balcony").await;
+    let behind = cluster.login(0, "romeo@example.com/orchard").await;
+    cluster.settle().await;
+    told(&mut juliet).await;
+    cluster.cut_off(&[0]);
+    cluster.until_missed().await;
+    let mut romeo = cluster.login(2, "romeo@example.com/orchard").await;
+    cluster.settle().await;
+    let got = juliet.received().await;
+    assert_eq!(got.len(), 2, "{got:?}");
+    assert!(got[0] == GONE && !got[1].contains("unavailable"), "{got:?}");
+    cluster.network.heal();
+    tokio::time::sleep(std::time::Duration::from_secs(10)).await;
+    assert_eq!(behind.session.ended(), Some(End::Replaced));
+    behind.end().await;
+    cluster.settle().await;
+    assert_eq!(told(&mut juliet).await, "", "the one that is there stays");
+    juliet.send(&message("romeo@example.com/orchard", "you")).await;
+    cluster.settle().await;
+    assert!(told(&mut romeo).await.contains("you"));
+}
+
+#[tokio::test(start_paused = true)]
+async fn who_logs_in_at_the_same_instant_sees_each_other() {
+    for seed in 0..20 {
+        let cluster = TestCluster::new(2).await;
+        cluster.nodes[0].befriend(ROMEO, JULIET).await;
+        let mut romeo = cluster.nodes[0].bind("romeo@example.com/orchard").await;
+        let mut juliet = cluster.nodes[1].bind("juliet@example.com/balcony").await;
+        let late = std::time::Duration::from_micros(seed * 150);
+        tokio::join!(romeo.send("<presence/>"), async {
+            tokio::time::sleep(late).await;
+            juliet.send("<presence/>").await
+        });
+        cluster.settle().await;
+        assert!(told(&mut romeo).await.contains("juliet@example.com/balcony"), "{seed}");
+        assert!(told(&mut juliet).await.contains("romeo@example.com/orchard"), "{seed}");
+    }
+}
+
+/// Nobody waits meanwhile: the slices leave room for others between them.
+#[tokio::test(start_paused = true)]
+async fn twenty_thousand_sessions_of_a_dead_node_are_told_of_in_slices() {
+    const SESSIONS: usize = 20_000;
+    const VIEWERS: usize = 100;
+    let server = TestServer::new().await;
+    let mut viewers = Vec::new();
+    for viewer in 0..VIEWERS {
+        viewers.push(server.login(&format!("viewer{viewer}@example.com/hall")).await);
+    }
+    let mut gone = Vec::with_capacity(SESSIONS);
+    for number in 0..SESSIONS {
+        let account = format!("dead{number}@example.com");
+        server
+            .put_item(&account, &format!("viewer{}@example.com", number % VIEWERS), Subscription::From)
+            .await;
+        let session = SessionId { node: NodeId(2), number: number as u64 };
+        let jid = Jid::parse(&format!("{account}/r")).expect("an address");
+        let entry =
+            Entry { jid, session, presence: Presence::Willing, willing_since: cluster::Since::new(1) };
+        server.router.peers.presence.set_node(&entry.jid, NodeId(2));
+        gone.push(LostSession { entry, next_willing: None });
+    }
+    let begun = std::time::Instant::now();
+    let ends = server.router.begin_node_down(NodeId(2), &gone);
+    let at_once = begun.elapsed();
+    server.router.clone().handle_node_down(NodeId(2), gone.clone(), ends).await;
+    eprintln!("{SESSIONS} sessions: {at_once:?} where the log is applied, {:?} in all", begun.elapsed());
+    // Said again, by whomever: nobody hears it twice.
+    let ends = server.router.begin_node_down(NodeId(2), &gone);
+    server.router.clone().handle_node_down(NodeId(2), gone, ends).await;
+    for viewer in &mut viewers {
+        assert_eq!(viewer.received().await.len(), SESSIONS / VIEWERS);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn what_a_full_link_does_not_take_is_brought_when_it_has_room_or_its_node_is_gone() {
+    for dies in [false, true] {
+        let cluster = TestCluster::new(3).await;
+        cluster.nodes[0].befriend(ROMEO, JULIET).await;
+        let mut phone = cluster.login(2, "juliet@example.com/phone").await;
+        phone.send("<presence type='unavailable'/>").await;
+        let mut juliet = cluster.login(1, "juliet@example.com/balcony").await;
+        let mut tablet = cluster.login(1, "romeo@example.com/tablet").await;
+        let mut romeo = cluster.login(0, "romeo@example.com/orchard").await;
+        cluster.settle().await;
+        for client in [&mut juliet, &mut tablet, &mut romeo, &mut phone] {
+            told(client).await;
+        }
+        cluster.network.fill(NodeId(1), NodeId(2), true);
+        romeo.send(&message("juliet@example.com", "one")).await;
+        romeo.send("<presence><show>away</show></presence>").await;
+        romeo.send("<presence><show>dnd</show></presence>").await;
+        romeo.send("<iq to='juliet@example.com/balcony' type='get' id='v'><query xmlns='jabber:iq:version'/></iq>").await;
+        romeo.send("<iq type='set' id='r'><query xmlns='jabber:iq:roster'><item jid='nurse@example.com'/></query></iq>").await;
+        romeo.send(&message("juliet@example.com", "two")).await;
+        cluster.settle().await;
+        assert!(told(&mut romeo).await.contains("service-unavailable"));
+        assert_eq!(told(&mut juliet).await + &told(&mut tablet).await, "");
+        if dies {
+            phone.send("<presence/>").await;
+            cluster.settle().await;
+            cluster.kill(1).await;
+            cluster.until_missed().await;
+            let got = told(&mut phone).await;
+            assert!(got.contains("one") && got.contains("two"), "{got}");
+            continue;
+        }
+        cluster.network.fill(NodeId(1), NodeId(2), false);
+        cluster.settle().await;
+        let got = told(&mut juliet).await;
+        assert!(got.contains("dnd") && !got.contains("away"), "the newest: {got}");
+        let bodies = got.find("<body>one").zip(got.find("<body>two"));
+        assert!(bodies.is_some_and(|(one, two)| one < two), "{got}");
+        assert_eq!(got.matches("<body>").count(), 2, "{got}");
+        assert!(told(&mut tablet).await.contains("nurse@example.com"));
+        romeo.send(&message("juliet@example.com", "three")).await;
+        cluster.settle().await;
+        assert!(told(&mut juliet).await.contains("three"), "nothing is owed any more");
+    }
+}
+
+/// A peer message that comes behind a partition when its message has been given out of the store long ago.
+#[tokio::test(start_paused = true)]
+async fn what_was_long_under_way_is_not_given_twice() {
+    let cluster = TestCluster::new(2).await;
+    let romeo = cluster.login(0, "romeo@example.com/orchard").await;
+    let mut juliet = cluster.login(1, "juliet@example.com/balcony").await;
+    let message =
+        |n: usize| format!("<message to='juliet@example.com' type='chat'><body>{n}</body></message>");
+    let nurse = cluster.login(1, "nurse@example.com/kitchen").await;
+    let (from, to) = (NodeId(1), NodeId(2));
+    cluster.network.cut_one_way(from, to);
+    romeo.send(&message(0)).await;
+    cluster.settle().await;
+    // It is given out of the store, as when its sender's node was declared down.
+    cluster.nodes[1].router.give_backlog(&juliet.session);
+    cluster.settle().await;
+    assert!(juliet.received().await.concat().contains("<body>0</body>"));
+    for n in 1..=1_100 {
+        nurse.send(&message(n)).await;
+        if n % 100 == 0 {
+            juliet.received().await;
+        }
+    }
+    cluster.network.heal();
+    cluster.settle().await;
+    assert!(!juliet.received().await.concat().contains("<body>0</body>"), "it came twice into one session");
+}

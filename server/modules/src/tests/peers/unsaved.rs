@@ -1,0 +1,94 @@
+//! Messages that are not saved before they are delivered, and sessions that end without having acknowledged them
+//! (delivery: session-end): nothing is lost in silence, nothing comes twice into one session, and no sender is told of
+//! a loss that is none.
+
+use meerkat_router::Save;
+use meerkat_router::session::End;
+
+use crate::testing::{Client, TestCluster};
+
+const BALCONY: &str = "juliet@example.com/balcony";
+const NO_STORE: &str = "<no-store xmlns='urn:xmpp:hints'/>";
+
+async fn cluster(save: Save) -> TestCluster {
+    TestCluster::configured(2, save, |_| {}).await
+}
+
+async fn say(romeo: &Client, to: &str, more: &str) {
+    romeo.send(&format!("<message to='{to}' type='chat' id='1'><body>o speak</body>{more}</message>")).await;
+}
+
+async fn times(client: &mut Client) -> usize {
+    client.received().await.concat().matches("<body>o speak").count()
+}
+
+/// Its node knows that it has ended, and the table does not yet.
+#[tokio::test(start_paused = true)]
+async fn what_comes_for_a_session_that_is_just_ending_waits() {
+    for (to, priority) in [(BALCONY, 0), (BALCONY, -1), ("juliet@example.com", 0)] {
+        let cluster = cluster(Save::UnlessDelivered).await;
+        let romeo = cluster.login(0, "romeo@example.com/orchard").await;
+        let juliet = cluster.login(1, BALCONY).await;
+        juliet.send(&format!("<presence><priority>{priority}</priority></presence>")).await;
+        cluster.settle().await;
+        juliet.session.end(End::Lost);
+        say(&romeo, to, "").await;
+        cluster.settle().await;
+        juliet.end().await;
+        let mut juliet = cluster.nodes[0].bind(BALCONY).await;
+        juliet.send("<presence/>").await;
+        cluster.settle().await;
+        assert_eq!(times(&mut juliet).await, 1, "{to} {priority}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_sender_is_told_of_what_may_not_wait_and_came_for_a_session_that_is_just_ending() {
+    let cluster = cluster(Save::Always).await;
+    let mut romeo = cluster.login(0, "romeo@example.com/orchard").await;
+    let juliet = cluster.login(1, BALCONY).await;
+    juliet.session.end(End::Lost);
+    say(&romeo, BALCONY, NO_STORE).await;
+    cluster.settle().await;
+    assert!(romeo.received().await.concat().contains("<service-unavailable"));
+}
+
+/// The one that is left is given what waits when the other one ends. What it had before it knows by its id.
+#[tokio::test(start_paused = true)]
+async fn what_a_session_of_another_node_has_taken_does_not_come_again() {
+    for (first, carbons) in [(0, false), (1, false), (0, true), (1, true)] {
+        let cluster = cluster(Save::UnlessDelivered).await;
+        let mut romeo = cluster.login(0, "romeo@example.com/orchard").await;
+        let phone = cluster.login(first, "juliet@example.com/phone").await;
+        let mut laptop = cluster.login(1 - first, BALCONY).await;
+        if carbons {
+            laptop.send("<iq type='set' id='c'><enable xmlns='urn:xmpp:carbons:2'/></iq>").await;
+            laptop.received().await;
+        }
+        let to = if carbons { "juliet@example.com/phone" } else { "juliet@example.com" };
+        say(&romeo, to, "").await;
+        cluster.settle().await;
+        assert_eq!(times(&mut laptop).await, 1);
+        phone.end().await;
+        cluster.settle().await;
+        assert_eq!(times(&mut laptop).await, 0, "{first} {carbons}");
+        assert_eq!(cluster.store.count_messages(), 0);
+        assert!(romeo.received().await.is_empty());
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn no_sender_is_told_of_the_end_of_one_of_several_sessions_on_several_nodes() {
+    for first in [0, 1] {
+        let cluster = cluster(Save::Always).await;
+        let mut romeo = cluster.login(0, "romeo@example.com/orchard").await;
+        let phone = cluster.login(first, "juliet@example.com/phone").await;
+        let mut laptop = cluster.login(1 - first, BALCONY).await;
+        say(&romeo, "juliet@example.com", NO_STORE).await;
+        cluster.settle().await;
+        assert_eq!(times(&mut laptop).await, 1);
+        phone.end().await;
+        cluster.settle().await;
+        assert!(romeo.received().await.is_empty(), "{first}");
+    }
+}

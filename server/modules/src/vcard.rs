@@ -1,0 +1,169 @@
+//! Business cards (XEP-0054): one per account, which everybody may read. With PEP its photo is the
+//! account's avatar (XEP-0398).
+
+use std::sync::Arc;
+
+use arc_swap::ArcSwap;
+use bytes::Bytes;
+use meerkat_config::Config;
+use meerkat_router::account_cache::AccountInfo;
+use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
+use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult, Target};
+use meerkat_router::{Router, stanza_error, wait};
+use meerkat_storage::{StoreError, Write};
+use meerkat_telemetry::limit::Bound;
+use xmpp_core::{Element, StanzaError, ns};
+
+use crate::pubsub::{Pubsub, Request};
+
+const COLLECTION: &str = "vcard";
+/// There is one in the collection.
+const KEY: &str = "vCard";
+
+pub struct Vcard {
+    pub live: Arc<ArcSwap<Config>>,
+    pub pep: Option<Arc<Pubsub>>,
+}
+
+impl Module for Vcard {
+    fn name(&self) -> &'static str {
+        "vcard"
+    }
+
+    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
+        host.feature(ns::VCARD, Scope::Both);
+        if self.pep.is_some() {
+            host.feature("urn:xmpp:pep-vcard-conversion:0", Scope::Account);
+        }
+        host.answer_iq(ns::VCARD, Scope::Account, self);
+    }
+}
+
+impl AnswerIq for Vcard {
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
+        if !iq.query.is("vCard", ns::VCARD) {
+            return Answer::Now(Err(StanzaError::bad_request()));
+        }
+        match (&iq.target, iq.is_set) {
+            (Target::Own(account), true) => Answer::later(self.set(account, iq, router)),
+            // Section 3.2, whether or not there is such an account.
+            (_, true) => Answer::Now(Err(StanzaError::forbidden())),
+            // Section 3.1 allows an error or an empty vCard. Psi+ shows the error to every new user.
+            (Target::Own(account), false) => {
+                Answer::later(self.read(account, iq, router, Ok(Some(Element::new("vCard", ns::VCARD)))))
+            }
+            // Section 3.3: the same for no card and for no account.
+            (Target::Other { account, .. }, false) => {
+                Answer::later(self.read(account, iq, router, Err(StanzaError::service_unavailable())))
+            }
+            (Target::Nobody(_) | Target::Server(_) | Target::Service(_), false) => {
+                Answer::Now(Err(StanzaError::service_unavailable()))
+            }
+        }
+    }
+}
+
+impl Vcard {
+    async fn read(
+        &self,
+        account: &AccountInfo,
+        iq: &Iq<'_>,
+        router: &Arc<Router>,
+        absent: IqResult,
+    ) -> IqResult {
+        match &self.pep {
+            Some(pep) => Request::of_iq(pep, iq, router)?.card().await?.map_or(absent, |card| Ok(Some(card))),
+            None => read(account, router, absent).await,
+        }
+    }
+
+    async fn set(&self, account: &AccountInfo, iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
+        let limit_bytes = u64::from(self.live.load().limits.vcard_bytes);
+        let value = Bytes::from(iq.query.to_xml());
+        // One that is too large is refused by the store.
+        if let Some(pep) = self.pep.as_ref().filter(|_| (KEY.len() + value.len()) as u64 <= limit_bytes) {
+            let mut request = Request::of_iq(pep, iq, router)?;
+            let set = request.set_card(&iq.query).await;
+            iq.then(request.tell());
+            return set.map(|()| None);
+        }
+        let write = Write::SetItem {
+            owner: account.number,
+            collection: COLLECTION.to_owned(),
+            key: KEY.to_owned(),
+            value,
+            limit_bytes,
+        };
+        match router.store.write(write).await {
+            Ok(_) => Ok(None),
+            Err(StoreError::Full(why)) => {
+                router.metrics.refused(Bound::VcardBytes);
+                Err(StanzaError::not_acceptable().with_text(why))
+            }
+            Err(error) => Err(stanza_error(&error)),
+        }
+    }
+}
+
+async fn read(account: &AccountInfo, router: &Router, absent: IqResult) -> IqResult {
+    let stored = router.store.item(account.number, COLLECTION, KEY).await;
+    let Some(stored) = stored.map_err(|error| stanza_error(&error))? else { return absent };
+    match Element::parse(&stored) {
+        Ok(card) => Ok(Some(card)),
+        Err(error) => {
+            tracing::error!(jid = %account.jid, ?error, "a stored vCard cannot be read");
+            Err(wait())
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::testing::TestServer;
+
+    const EMPTY: &str = "<vCard xmlns='vcard-temp'/>";
+    const CARD: &str = "<vCard xmlns='vcard-temp'><FN>Juliet</FN></vCard>";
+
+    /// Sections 3.1 to 3.3.
+    #[tokio::test(start_paused = true)]
+    async fn a_card_is_its_owners_to_write_and_everybodys_to_read() {
+        let server = TestServer::new().await;
+        server.account("juliet@example.com").await;
+        server.account("romeo@example.com").await;
+        let mut juliet = server.bind("juliet@example.com/balcony").await;
+        let mut romeo = server.bind("romeo@example.com/orchard").await;
+        assert_eq!(juliet.ask("get", None, EMPTY).await, EMPTY);
+        assert_eq!(romeo.ask("get", Some("juliet@example.com"), EMPTY).await, "cancel service-unavailable");
+        assert_eq!(romeo.ask("get", Some("nobody@example.com"), EMPTY).await, "cancel service-unavailable");
+
+        assert_eq!(juliet.ask("set", None, CARD).await, "");
+        assert_eq!(juliet.ask("get", None, EMPTY).await, CARD);
+        assert_eq!(juliet.ask("get", Some("juliet@example.com"), EMPTY).await, CARD);
+        assert_eq!(romeo.ask("get", Some("juliet@example.com"), EMPTY).await, CARD);
+
+        assert_eq!(romeo.ask("set", Some("juliet@example.com"), CARD).await, "auth forbidden");
+        assert_eq!(romeo.ask("set", Some("nobody@example.com"), CARD).await, "auth forbidden");
+        assert_eq!(juliet.ask("get", None, "<vcard xmlns='vcard-temp'/>").await, "modify bad-request");
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_card_that_is_too_large_leaves_the_old_one() {
+        let server = TestServer::configured(|config| config.limits.vcard_bytes = 1024).await;
+        server.account("juliet@example.com").await;
+        let mut juliet = server.bind("juliet@example.com/balcony").await;
+        assert_eq!(juliet.ask("set", None, CARD).await, "");
+        let large = format!("<vCard xmlns='vcard-temp'><DESC>{}</DESC></vCard>", "x".repeat(1024));
+        assert_eq!(juliet.ask("set", None, &large).await, "modify not-acceptable");
+        assert_eq!(juliet.ask("get", None, EMPTY).await, CARD);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_store_that_is_away_says_wait() {
+        let server = TestServer::new().await;
+        server.account("juliet@example.com").await;
+        let mut juliet = server.bind("juliet@example.com/balcony").await;
+        assert_eq!(juliet.ask("set", None, CARD).await, "");
+        server.store.fail_writes(meerkat_storage::StoreError::Unavailable("away".to_owned()));
+        assert_eq!(juliet.ask("set", None, CARD).await, "wait resource-constraint");
+    }
+}

@@ -1,0 +1,45 @@
+//! vCard4 (XEP-0292) is a node of the account. Clients of the XEP's earlier versions ask for it by an IQ of its own.
+
+use std::sync::Arc;
+
+use meerkat_router::Router;
+use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
+use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult};
+use xmpp_core::{Condition, Element, ns};
+
+use crate::pubsub::{Pubsub, Request};
+
+pub struct Vcard4(pub Arc<Pubsub>);
+
+impl Module for Vcard4 {
+    fn name(&self) -> &'static str {
+        "vcard4"
+    }
+
+    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
+        host.feature(ns::VCARD4, Scope::Account);
+        host.answer_iq(ns::VCARD4, Scope::Account, self);
+    }
+}
+
+impl AnswerIq for Vcard4 {
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
+        let element = |name| Element::new(name, ns::PUBSUB);
+        let action = match iq.is_set {
+            true => element("publish").child(element("item").attr("id", "current").child(iq.query.clone())),
+            false => element("items").attr("max_items", "1"),
+        };
+        let query = element("pubsub").child(action.attr("node", ns::VCARD4_NODE));
+        Answer::later(async move {
+            let mut request = Request::of_iq(&self.0, iq, router)?;
+            let answer = request.answer(&query, iq.is_set).await;
+            iq.then(request.tell());
+            let answer = answer.or_else(|error| {
+                if error.condition == Condition::ItemNotFound { Ok(None) } else { Err(error) }
+            })?;
+            let card = std::iter::successors(answer.as_ref(), |parent| parent.elements().next())
+                .find(|child| child.ns() == ns::VCARD4);
+            Ok((!iq.is_set).then(|| card.cloned().unwrap_or(Element::new("vcard", ns::VCARD4))))
+        })
+    }
+}

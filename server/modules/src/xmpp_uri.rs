@@ -1,0 +1,33 @@
+//! Reads the JID of an `xmpp:` URI or IRI (RFC 5122).
+
+use meerkat_base::percent;
+use xmpp_core::Jid;
+
+/// The JIDs that a client may have meant by a URI, best first: the decoded JID, then the text as it stands,
+/// because some clients do not encode nicks such as `100%` or `Who?`.
+pub fn readings(uri: &str) -> impl Iterator<Item = Jid> {
+    let rest = uri.trim().split_once(':').filter(|(scheme, _)| scheme.eq_ignore_ascii_case("xmpp"));
+    let rest = rest.map(|(_, rest)| rest);
+    let decoded = rest.and_then(decode);
+    let literal = rest.and_then(|rest| Jid::parse(rest).ok()).filter(|jid| Some(jid) != decoded.as_ref());
+    decoded.into_iter().chain(literal)
+}
+
+/// Section 2.8.2: the parts are split before they are decoded, so that `%2F` and `%40` are no separators.
+fn decode(rest: &str) -> Option<Jid> {
+    let path = rest.split(['?', '#']).next()?;
+    // Section 2.3: an authority names the account to act as, not the target.
+    let path = match path.strip_prefix("//") {
+        Some(with_authority) => with_authority.split_once('/')?.1,
+        None => path,
+    };
+    let (bare, resource) = match path.split_once('/') {
+        Some((bare, resource)) => (bare, Some(percent::decode(resource)?)),
+        None => (path, None),
+    };
+    let (local, domain) = match bare.split_once('@') {
+        Some((local, domain)) => (Some(percent::decode(local)?), domain),
+        None => (None, bare),
+    };
+    Jid::new(local.as_deref(), &percent::decode(domain)?, resource.as_deref()).ok()
+}

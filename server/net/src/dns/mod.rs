@@ -1,0 +1,206 @@
+//! DNS queries: SRV records, addresses, and answers that a trusted resolver has validated.
+
+mod zone;
+
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::time::Duration;
+
+use hickory_resolver::TokioResolver;
+use hickory_resolver::config::{ConnectionConfig, NameServerConfig, ResolveHosts, ResolverConfig};
+pub use hickory_resolver::net::NetError as DnsError;
+use hickory_resolver::net::runtime::TokioRuntimeProvider;
+use hickory_resolver::proto::op::{Message, Query};
+use hickory_resolver::proto::rr::{Name, RData, RecordType};
+use meerkat_config::Config;
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::TcpStream;
+
+pub use zone::Zone;
+
+const PATIENCE: Duration = Duration::from_secs(3);
+/// The absence of a name is remembered no longer: a record that was forgotten is soon added.
+const NEGATIVE_TTL: Duration = Duration::from_secs(10);
+/// A stream asks once and lasts long, and the name server has a cache of its own.
+const CACHED_ANSWERS: u64 = 128;
+/// Docker's embedded resolver validates nothing and passes on the AD bit of its upstream.
+const DOCKER_RESOLVER: Ipv4Addr = Ipv4Addr::new(127, 0, 0, 11);
+
+pub struct Dns {
+    resolver: TokioResolver,
+    /// The resolver whose AD bit is trusted.
+    validator: Option<SocketAddr>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Srv {
+    pub priority: u16,
+    pub weight: u16,
+    /// Empty for the target `.`: the service is not offered (RFC 2782).
+    pub host: String,
+    pub port: u16,
+}
+
+impl Dns {
+    /// Uses `general.name_servers`, or else the system's name servers.
+    pub fn new(config: &Config) -> Result<Dns, DnsError> {
+        Dns::with_hosts_file(config, ResolveHosts::Auto)
+    }
+
+    /// Like [`Dns::new`], but ignores /etc/hosts, to see a name as other machines do.
+    pub fn without_hosts_file(config: &Config) -> Result<Dns, DnsError> {
+        Dns::with_hosts_file(config, ResolveHosts::Never)
+    }
+
+    fn with_hosts_file(config: &Config, hosts_file: ResolveHosts) -> Result<Dns, DnsError> {
+        Ok(Dns {
+            resolver: resolver(&config.general.name_servers, hosts_file)?,
+            validator: dane_resolver(config),
+        })
+    }
+
+    pub async fn srv(&self, service: &str, domain: &str) -> Result<Vec<Srv>, DnsError> {
+        Ok(self
+            .records(&format!("{service}._tcp.{domain}"), RecordType::SRV)
+            .await?
+            .iter()
+            .filter_map(as_srv)
+            .collect())
+    }
+
+    /// IPv6 and IPv4 in turn (RFC 8305 section 4). One family is enough where the other's question fails.
+    pub async fn addresses(&self, host: &str) -> Result<Vec<IpAddr>, DnsError> {
+        let (six, four) =
+            tokio::join!(self.records(host, RecordType::AAAA), self.records(host, RecordType::A));
+        let families = [&six, &four].into_iter().flatten();
+        let mut found: Vec<_> =
+            families.flat_map(|records| records.iter().filter_map(RData::ip_addr).enumerate()).collect();
+        if found.is_empty() {
+            six.and(four)?;
+        }
+        found.sort_by_key(|(place, _)| *place);
+        Ok(found.into_iter().map(|(_, address)| address).collect())
+    }
+
+    /// Does a validated `TLSA 3 1 1` name this key, at a host to which validated records of the domain lead (RFC 7673)?
+    pub async fn has_tlsa(
+        &self,
+        service: &str,
+        domain: &str,
+        host: &str,
+        port: u16,
+        key_hash: &[u8],
+    ) -> bool {
+        let targets = self.validated(&format!("{service}._tcp.{domain}"), RecordType::SRV).await;
+        if host != domain
+            && !targets.iter().filter_map(as_srv).any(|srv| srv.host == host && srv.port == port)
+        {
+            return false;
+        }
+        self.validated(&format!("_{port}._tcp.{host}"), RecordType::TLSA).await.iter().any(|record| {
+            let RData::TLSA(tlsa) = record else { return false };
+            [u8::from(tlsa.cert_usage), tlsa.selector.into(), tlsa.matching.into()] == [3, 1, 1]
+                && tlsa.cert_data == key_hash
+        })
+    }
+
+    async fn records(&self, name: &str, kind: RecordType) -> Result<Vec<RData>, DnsError> {
+        match self.resolver.lookup(format!("{name}."), kind).await {
+            Ok(found) => Ok(found.answers().iter().map(|record| record.data.clone()).collect()),
+            Err(error) if error.is_no_records_found() => Ok(Vec::new()),
+            Err(error) => Err(error),
+        }
+    }
+
+    /// Past the resolver and its cache, which neither ask for the AD bit nor keep it.
+    async fn validated(&self, name: &str, kind: RecordType) -> Vec<RData> {
+        let exchange = async {
+            let mut query = Message::query();
+            (query.metadata.recursion_desired, query.metadata.authentic_data) = (true, true);
+            query.queries.push(Query::query(Name::from_ascii(format!("{name}.")).ok()?, kind));
+            let query = query.to_vec().ok()?;
+            let mut stream = TcpStream::connect(self.validator?).await.ok()?;
+            stream.write_all(&[&(query.len() as u16).to_be_bytes()[..], &query].concat()).await.ok()?;
+            let mut answer = vec![0; stream.read_u16().await.ok()?.into()];
+            stream.read_exact(&mut answer).await.ok()?;
+            Message::from_vec(&answer).ok().filter(|answer| answer.metadata.authentic_data)
+        };
+        let answer = tokio::time::timeout(PATIENCE, exchange).await.ok().flatten();
+        answer.into_iter().flat_map(|answer| answer.answers).map(|record| record.data).collect()
+    }
+}
+
+/// The resolver whose AD bit DANE trusts. It must validate, and nobody may be able to set the bit on the way from it
+/// (RFC 4035 section 4.9.3). A loopback address alone shows neither: it is often a forwarder.
+pub fn dane_resolver(config: &Config) -> Option<SocketAddr> {
+    config.s2s.dane_resolver.or_else(|| {
+        let mut servers = config.general.name_servers.clone();
+        if servers.is_empty() {
+            servers = trusted_servers(&std::fs::read_to_string("/etc/resolv.conf").ok()?);
+        }
+        servers.into_iter().find(|server| server.ip().is_loopback() && server.ip() != DOCKER_RESOLVER)
+    })
+}
+
+/// The name servers of a resolv.conf(5) that has `options trust-ad`.
+fn trusted_servers(resolv_conf: &str) -> Vec<SocketAddr> {
+    let values = |keyword: &str| -> Vec<&str> {
+        let lines = resolv_conf.lines().map(|line| line.split(['#', ';']).next().unwrap_or_default());
+        let lines = lines.map(str::split_whitespace);
+        lines.filter_map(|mut words| (words.next() == Some(keyword)).then_some(words)).flatten().collect()
+    };
+    if !values("options").contains(&"trust-ad") {
+        return Vec::new();
+    }
+    values("nameserver").into_iter().filter_map(|ip| Some(SocketAddr::new(ip.parse().ok()?, 53))).collect()
+}
+
+fn as_srv(record: &RData) -> Option<Srv> {
+    let RData::SRV(srv) = record else { return None };
+    let host = srv.target.to_ascii().trim_end_matches('.').to_ascii_lowercase();
+    Some(Srv { priority: srv.priority, weight: srv.weight, host, port: srv.port })
+}
+
+fn resolver(name_servers: &[SocketAddr], hosts_file: ResolveHosts) -> Result<TokioResolver, DnsError> {
+    let mut builder = if name_servers.is_empty() {
+        TokioResolver::builder_tokio()?
+    } else {
+        let server = |address: &SocketAddr| {
+            let connections = [ConnectionConfig::udp(), ConnectionConfig::tcp()].map(|mut connection| {
+                connection.port = address.port();
+                connection
+            });
+            NameServerConfig::new(address.ip(), true, connections.to_vec())
+        };
+        let servers = name_servers.iter().map(server).collect();
+        TokioResolver::builder_with_config(
+            ResolverConfig::from_name_servers(servers),
+            TokioRuntimeProvider::default(),
+        )
+    };
+    builder.options_mut().use_hosts_file = hosts_file;
+    builder.options_mut().timeout = PATIENCE;
+    builder.options_mut().attempts = 1;
+    builder.options_mut().negative_max_ttl = Some(NEGATIVE_TTL);
+    builder.options_mut().cache_size = CACHED_ANSWERS;
+    builder.build()
+}
+
+/// May a name that a stranger has given lead to this address?
+pub fn is_public(address: IpAddr) -> bool {
+    let inner =
+        |high: u16, low: u16| is_public(Ipv4Addr::from(u32::from(high) << 16 | u32::from(low)).into());
+    match address.to_canonical() {
+        IpAddr::V4(v4) => {
+            // This network, the shared space of RFC 6598, protocol assignments, multicast and beyond.
+            let is_special =
+                matches!(v4.octets(), [0, ..] | [100, 64..128, ..] | [192, 0, 0, _] | [224..=255, ..]);
+            !(is_special || v4.is_private() || v4.is_loopback() || v4.is_link_local())
+        }
+        IpAddr::V6(v6) => match v6.segments() {
+            // NAT64 and 6to4 lead to the IPv4 address within them, and Teredo to one that is hidden.
+            [0x64, 0xff9b, 0, 0, 0, 0, high, low] | [0x2002, high, low, ..] => inner(high, low),
+            [0x2001, 0, ..] => false,
+            [first, ..] => first >> 13 == 1,
+        },
+    }
+}

@@ -1,0 +1,210 @@
+//! Requests of the server's own to other services: HTTP/1.1, or under TLS HTTP/2, bounded in time and size.
+
+mod connector;
+pub mod happy_eyeballs;
+mod proxy;
+#[cfg(test)]
+mod tests;
+mod verifier;
+
+use std::net::SocketAddr;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Duration;
+use std::{fmt, io};
+
+use axum::body::Body;
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD as BASE64;
+use bytes::Bytes;
+use hyper::StatusCode;
+use hyper::header::{HeaderValue, USER_AGENT};
+use hyper::http::{request, response};
+use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
+use hyper_util::client::legacy::{Builder, Client};
+use hyper_util::rt::{TokioExecutor, TokioTimer};
+use meerkat_base::percent;
+use rustls::ClientConfig;
+
+use crate::dns::is_public;
+use connector::Connector;
+use verifier::PinningVerifier;
+
+pub const FORM: &str = "application/x-www-form-urlencoded";
+/// Idle connections that are kept to one host.
+const KEPT_CONNECTIONS: usize = 32;
+const LARGEST_ANSWER_BYTES: usize = 1 << 20;
+/// The idle time after which [`HttpClient::http2_only`] closes a connection.
+const HTTP2_IDLE_TIMEOUT: Duration = Duration::from_secs(6 * 3600);
+/// Web application firewalls block requests without a User-Agent.
+const PRODUCT: &str = "meerkat";
+
+/// Keeps its connections open between requests.
+pub struct HttpClient {
+    client: Client<HttpsConnector<Connector>, Body>,
+    /// Replaces `client` for `https` URLs.
+    http2: Option<Client<HttpsConnector<Connector>, Body>>,
+    /// For a whole request, from its name's lookup to the last byte of its answer.
+    limit: Duration,
+}
+
+/// The addresses that a name may lead to. They are checked where they are connected to: a second lookup might give others.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Reach {
+    Any,
+    Public,
+}
+
+#[derive(Debug)]
+pub enum HttpError {
+    /// The file of certificate authorities cannot be used.
+    Authorities { file: PathBuf, why: String },
+    /// No connection was made, or it broke.
+    Transport(String),
+    /// No whole answer came in this time.
+    Timeout(Duration),
+    /// The answer is no success.
+    Status(StatusCode),
+}
+
+impl HttpClient {
+    /// Trusts the authorities of a PEM file, or else the system's.
+    pub fn new(authorities: Option<&Path>, limit: Duration) -> Result<HttpClient, HttpError> {
+        HttpClient::reaching(Reach::Any, authorities, limit)
+    }
+
+    /// A URL with an address in place of a name is for the caller to check.
+    pub fn reaching(
+        reach: Reach,
+        authorities: Option<&Path>,
+        limit: Duration,
+    ) -> Result<HttpClient, HttpError> {
+        let tls = HttpsConnectorBuilder::new().with_tls_config(tls_config(authorities)?).https_or_http();
+        let connector = tls.enable_all_versions().wrap_connector(Connector::new(reach, limit));
+        Ok(HttpClient { client: builder(limit).build(connector), http2: None, limit })
+    }
+
+    /// Like [`HttpClient::reaching`], for services that penalise frequent reconnects, such as APNs. Concurrent requests to
+    /// an `https` URL wait for one HTTP/2 connection, which stays open for hours. They fail if the service lacks HTTP/2.
+    /// Requests to an `http` URL use HTTP/1.1.
+    pub fn http2_only(
+        reach: Reach,
+        authorities: Option<&Path>,
+        limit: Duration,
+    ) -> Result<HttpClient, HttpError> {
+        let tls = HttpsConnectorBuilder::new().with_tls_config(tls_config(authorities)?).https_or_http();
+        let connector = tls.enable_http2().wrap_connector(Connector::new(reach, limit));
+        let http2 =
+            builder(limit).http2_only(true).pool_idle_timeout(HTTP2_IDLE_TIMEOUT).build(connector.clone());
+        Ok(HttpClient { client: builder(limit).build(connector), http2: Some(http2), limit })
+    }
+
+    /// Gives the body of a successful answer.
+    pub async fn send(&self, head: request::Builder, body: Bytes) -> Result<Bytes, HttpError> {
+        let (status, body) = self.exchange(head, body, LARGEST_ANSWER_BYTES).await?;
+        if status.is_success() { body } else { Err(HttpError::Status(status)) }
+    }
+
+    /// No redirect is followed. The status counts also where the body cannot be read.
+    pub async fn exchange(
+        &self,
+        head: request::Builder,
+        body: Bytes,
+        answer_bytes: usize,
+    ) -> Result<(StatusCode, Result<Bytes, HttpError>), HttpError> {
+        let (head, body) = self.exchange_with_headers(head, body, answer_bytes).await?;
+        Ok((head.status, body))
+    }
+
+    /// Like [`HttpClient::exchange`], with the response headers.
+    pub async fn exchange_with_headers(
+        &self,
+        head: request::Builder,
+        body: Bytes,
+        answer_bytes: usize,
+    ) -> Result<(response::Parts, Result<Bytes, HttpError>), HttpError> {
+        let mut request = head.body(Body::from(body)).map_err(transport)?;
+        request.headers_mut().entry(USER_AGENT).or_insert(HeaderValue::from_static(PRODUCT));
+        let is_https = request.uri().scheme_str() == Some("https");
+        let client = self.http2.as_ref().filter(|_| is_https).unwrap_or(&self.client);
+        let exchange = async {
+            let (head, body) = client.request(request).await.map_err(transport)?.into_parts();
+            let body = axum::body::to_bytes(Body::new(body), answer_bytes).await.map_err(transport);
+            Ok((head, body))
+        };
+        tokio::time::timeout(self.limit, exchange).await.map_err(|_| HttpError::Timeout(self.limit))?
+    }
+}
+
+fn builder(limit: Duration) -> Builder {
+    let mut builder = Client::builder(TokioExecutor::new());
+    builder
+        .timer(TokioTimer::new())
+        .pool_timer(TokioTimer::new())
+        .pool_max_idle_per_host(KEPT_CONNECTIONS)
+        // All requests to a host share one connection of HTTP/2, also one that has died in silence.
+        .http2_keep_alive_interval(limit / 2)
+        .http2_keep_alive_timeout(limit);
+    builder
+}
+
+impl Reach {
+    /// `PermissionDenied`: it has none that may be called.
+    pub async fn addresses(self, host: &str) -> io::Result<Vec<SocketAddr>> {
+        let found = tokio::net::lookup_host((host.trim_matches(['[', ']']), 0)).await?;
+        let allowed: Vec<_> = found.filter(|address| self == Reach::Any || is_public(address.ip())).collect();
+        if allowed.is_empty() {
+            Err(io::Error::new(io::ErrorKind::PermissionDenied, "the host has no public address"))
+        } else {
+            Ok(allowed)
+        }
+    }
+}
+
+/// Trusts the CAs of a PEM file, or else the system's. A server may also present a certificate of that file as its own.
+pub fn tls_config(authorities: Option<&Path>) -> Result<ClientConfig, HttpError> {
+    let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
+    let tls = ClientConfig::builder_with_provider(provider.clone()).with_safe_default_protocol_versions();
+    let tls = tls.map_err(transport)?;
+    let Some(file) = authorities else {
+        return Ok(tls.with_root_certificates(crate::tls::system_roots()).with_no_client_auth());
+    };
+    let unusable = |why: String| HttpError::Authorities { file: file.into(), why };
+    let roots = crate::tls::read_roots(file).map_err(unusable)?;
+    let verifier = PinningVerifier::new(roots, provider).map_err(|error| unusable(error.to_string()))?;
+    Ok(tls.dangerous().with_custom_certificate_verifier(Arc::new(verifier)).with_no_client_auth())
+}
+
+/// The value of an `Authorization` header for `USER:PASSWORD` (RFC 7617).
+pub fn basic_authorization(credentials: &str) -> String {
+    format!("Basic {}", BASE64.encode(credentials))
+}
+
+/// A body of the type [`FORM`].
+pub fn form(fields: &[(&str, &str)]) -> Bytes {
+    fields
+        .iter()
+        .map(|(name, value)| format!("{name}={}", percent::encode(value)))
+        .collect::<Vec<_>>()
+        .join("&")
+        .into()
+}
+
+/// Only the innermost cause says what happened: the outer ones are "client error" and the like.
+fn transport(error: impl std::error::Error) -> HttpError {
+    let cause = std::iter::successors(error.source(), |cause| cause.source()).last();
+    HttpError::Transport(cause.map_or_else(|| error.to_string(), ToString::to_string))
+}
+
+impl fmt::Display for HttpError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            HttpError::Authorities { file, why } => write!(f, "{}: {why}", file.display()),
+            HttpError::Transport(why) => f.write_str(why),
+            HttpError::Timeout(limit) => write!(f, "no answer within {} s", limit.as_secs()),
+            HttpError::Status(status) => write!(f, "the answer is {status}"),
+        }
+    }
+}
+
+impl std::error::Error for HttpError {}

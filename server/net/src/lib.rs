@@ -1,0 +1,12 @@
+//! Networking without sessions: TLS, DNS, sockets, the PROXY protocol and the HTTP client.
+//!
+//! Nothing in this crate knows about accounts, storage or routing.
+
+pub mod dns;
+pub mod http_client;
+pub mod local_origin;
+pub mod open_files;
+pub mod proxy_protocol;
+pub mod socket;
+pub mod tls;
+pub mod xml_stream;

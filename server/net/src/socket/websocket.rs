@@ -1,0 +1,240 @@
+//! WebSocket (RFC 6455) below a stream (RFC 7395). Frames are unmasked where they were read and never gathered, so that the
+//! scanner's bounds are the only ones, and an idle connection has no buffer. There is no compression: it takes 300 KB a
+//! session, and lengths tell secrets.
+//!
+//! ```text
+//! FIN, 3 zeros, opcode | MASK, length: 0-125, or 126 and two bytes, or 127 and eight | mask, from clients | payload
+//! ```
+
+use std::io::{self, ErrorKind};
+use std::time::Duration;
+
+use parking_lot::Mutex;
+use tokio::time::Instant;
+use xmpp_core::framing::{BOUNDARY, pieces};
+
+use super::{Socket, buffers};
+
+const CONTINUATION: u8 = 0;
+const TEXT: u8 = 1;
+const BINARY: u8 = 2;
+const CLOSE: u8 = 8;
+const PING: u8 = 9;
+const PONG: u8 = 10;
+/// Reads in a row that bring nothing for the stream, and so pass its rate limit.
+const EMPTY_READS: usize = 16;
+
+/// A status of section 7.4.1, and its reason.
+type Closure = (u16, &'static str);
+const NORMAL: Closure = (1000, "");
+
+pub struct WebSocket {
+    pub(crate) below: Socket,
+    incoming: Mutex<Incoming>,
+    outgoing: Mutex<Outgoing>,
+    ping_every: Duration,
+}
+
+#[derive(Default)]
+struct Incoming {
+    /// Of the current frame, as far as it has come.
+    header: [u8; 14],
+    header_bytes: usize,
+    /// Once the header is whole: the payload that is still to come, and the mask from there on.
+    payload: Option<(u64, [u8; 4])>,
+    control: Vec<u8>,
+    /// Only the newest is answered (section 5.5.3).
+    ping: Option<Vec<u8>>,
+    is_in_message: bool,
+    closure: Option<Closure>,
+}
+
+struct Outgoing {
+    /// The rest of one write: writers flush before their next.
+    unsent: Vec<u8>,
+    next_ping: Instant,
+}
+
+impl WebSocket {
+    pub fn over(below: Socket, ping_every: Duration) -> Socket {
+        let outgoing = Mutex::new(Outgoing { unsent: Vec::new(), next_ping: Instant::now() + ping_every });
+        Socket::WebSocket(Box::new(WebSocket { below, incoming: Mutex::default(), outgoing, ping_every }))
+    }
+
+    pub fn next_ping(&self) -> Instant {
+        self.outgoing.lock().next_ping
+    }
+
+    pub fn ping_if_due(&self) {
+        if self.next_ping() <= Instant::now() {
+            self.outgoing.lock().next_ping = Instant::now() + self.ping_every;
+            self.send_control(PING, &[]);
+        }
+    }
+
+    pub(crate) fn try_read(&self, buffer: &mut [u8]) -> io::Result<usize> {
+        let mut incoming = self.incoming.lock();
+        for _ in 0..EMPTY_READS {
+            // The first byte is room for the boundary of a message whose header came earlier.
+            let read = if incoming.closure.is_none() { self.below.try_read(&mut buffer[1..])? } else { 0 };
+            let kept = incoming.unframe(&mut buffer[..=read]);
+            incoming.ping.take().inspect(|ping| self.send_control(PONG, ping));
+            if kept > 0 || read == 0 {
+                return Ok(kept);
+            }
+        }
+        incoming.closure = Some((1008, "too many frames without content"));
+        Ok(0)
+    }
+
+    /// Takes whole elements, all of them.
+    pub(crate) fn try_write(&self, bytes: &[u8]) -> io::Result<usize> {
+        let mut frames = buffers::write_buffer();
+        pieces(bytes).for_each(|piece| write_frame(TEXT, &piece.standing_alone(), &mut frames.0));
+        match self.send(&frames.0) {
+            Err(error) if error.kind() != ErrorKind::WouldBlock => Err(error),
+            _ => Ok(bytes.len()),
+        }
+    }
+
+    /// Keeps what is not taken.
+    pub(crate) fn send(&self, mut frames: &[u8]) -> io::Result<()> {
+        let unsent = &mut self.outgoing.lock().unsent;
+        let mut earlier = &unsent[..];
+        let sent =
+            self.below.try_write_all(&mut earlier).and_then(|()| self.below.try_write_all(&mut frames));
+        *unsent = [earlier, frames].concat();
+        sent
+    }
+
+    pub(crate) fn close(&self) {
+        let (status, reason) = self.incoming.lock().closure.unwrap_or(NORMAL);
+        self.send_control(CLOSE, &[&status.to_be_bytes(), reason.as_bytes()].concat());
+        self.below.close();
+    }
+
+    /// Not to a client that reads nothing.
+    fn send_control(&self, opcode: u8, payload: &[u8]) {
+        let mut frame = Vec::new();
+        write_frame(opcode, &[payload], &mut frame);
+        let _ = self.send(&[]).and_then(|()| self.send(&frame));
+    }
+}
+
+impl Incoming {
+    /// Moves the text of `buffer[1..]` to the front, and gives its length.
+    fn unframe(&mut self, buffer: &mut [u8]) -> usize {
+        let (mut at, mut kept) = (1, 0);
+        while self.closure.is_none() {
+            let Some((left, mask)) = &mut self.payload else {
+                let Some(byte) = buffer.get(at) else { break };
+                self.closure = self.read_header(*byte).err();
+                at += 1;
+                continue;
+            };
+            let length = (*left).min((buffer.len() - at) as u64) as usize;
+            let opcode = self.header[0] & 15;
+            unmask(&mut buffer[at..at + length], mask);
+            if opcode >= CLOSE {
+                self.control.extend_from_slice(&buffer[at..at + length]);
+            } else {
+                buffer.copy_within(at..at + length, kept);
+                kept += length;
+            }
+            (at, *left) = (at + length, *left - length as u64);
+            if *left > 0 {
+                break;
+            }
+            (self.payload, self.header_bytes) = (None, 0);
+            match (opcode, std::mem::take(&mut self.control)) {
+                (CLOSE, _) => self.closure = Some(NORMAL),
+                (PING, data) => self.ping = Some(data),
+                (TEXT | CONTINUATION, _) if !self.is_in_message => {
+                    buffer[kept] = BOUNDARY;
+                    kept += 1;
+                }
+                _ => {}
+            }
+        }
+        kept
+    }
+
+    fn read_header(&mut self, byte: u8) -> Result<(), Closure> {
+        self.header[self.header_bytes] = byte;
+        self.header_bytes += 1;
+        let [first, second, ref rest @ ..] = self.header[..self.header_bytes] else { return Ok(()) };
+        let (is_final, short) = (first & 0x80 != 0, second & 0x7F);
+        let is_in_message = match (first & 0x7F, self.is_in_message) {
+            _ if second & 0x80 == 0 => return Err((1002, "a client's frames are masked")),
+            (BINARY, _) => return Err((1003, "XMPP is sent as text")),
+            (TEXT, false) | (CONTINUATION, true) => !is_final,
+            (CLOSE | PING | PONG, as_before) if is_final && short < 126 => as_before,
+            _ => return Err((1002, "a frame of an unknown kind, or out of turn")),
+        };
+        let length_bytes = match short {
+            126 => 2,
+            127 => 8,
+            _ => 0,
+        };
+        if let Some((long, mask)) = rest.split_last_chunk().filter(|(long, _)| long.len() == length_bytes) {
+            let length = long.iter().map(|byte| u64::from(*byte)).reduce(|length, byte| length << 8 | byte);
+            (self.payload, self.is_in_message) =
+                (Some((length.unwrap_or(short.into()), *mask)), is_in_message);
+        }
+        Ok(())
+    }
+}
+
+fn unmask(bytes: &mut [u8], mask: &mut [u8; 4]) {
+    let (words, rest) = bytes.as_chunks_mut();
+    let key = u32::from_ne_bytes(*mask);
+    words.iter_mut().for_each(|word| *word = (u32::from_ne_bytes(*word) ^ key).to_ne_bytes());
+    rest.iter_mut().zip(*mask).for_each(|(byte, key)| *byte ^= key);
+    mask.rotate_left(rest.len());
+}
+
+fn write_frame(opcode: u8, parts: &[&[u8]], out: &mut Vec<u8>) {
+    out.push(0x80 | opcode);
+    match parts.iter().map(|part| part.len() as u64).sum::<u64>() {
+        length @ ..126 => out.push(length as u8),
+        length @ 126..=0xFFFF => out.extend([126, (length >> 8) as u8, length as u8]),
+        length => out.extend(std::iter::once(127).chain(length.to_be_bytes())),
+    }
+    parts.iter().for_each(|part| out.extend_from_slice(part));
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// RFC 6455 section 5.7, behind the first byte.
+    const HELLO: [u8; 10] = [0x85, 0x37, 0xfa, 0x21, 0x3d, 0x7f, 0x9f, 0x4d, 0x51, 0x58];
+
+    #[test]
+    fn frames_are_read_however_they_are_cut() {
+        let long = [0x81, 0xFF, 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 0, b'!'];
+        let frames =
+            [&[TEXT][..], &HELLO, &[0x80 | PING], &HELLO, &[0x80], &HELLO, &long, &[0x81, 0x80, 1, 2, 3, 4]]
+                .concat();
+        for size in 1..=frames.len() {
+            let (mut incoming, mut text) = (Incoming::default(), Vec::new());
+            for mut buffer in frames.chunks(size).map(|chunk| [&[0], chunk].concat()) {
+                let kept = incoming.unframe(&mut buffer);
+                text.extend_from_slice(&buffer[..kept]);
+            }
+            assert_eq!(text, b"HelloHello\x1e!\x1e\x1e");
+            assert_eq!((incoming.ping, incoming.closure), (Some(b"Hello".to_vec()), None));
+        }
+    }
+
+    #[test]
+    fn a_faulty_header_closes_with_its_status() {
+        for (first, second, status) in
+            [(0x81, 5, 1002), (0x82, 0x85, 1003), (0xC1, 0x85, 1002), (0x80, 0x85, 1002), (0x89, 0xFE, 1002)]
+        {
+            let mut incoming = Incoming::default();
+            incoming.unframe(&mut [0, first, second]);
+            assert_eq!(incoming.closure.map(|closure| closure.0), Some(status));
+        }
+    }
+}

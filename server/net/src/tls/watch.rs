@@ -1,0 +1,289 @@
+//! The certificates as configured and as last read, and how a change of a file is taken up.
+
+use std::fs;
+use std::os::unix::fs::MetadataExt;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::{SystemTime, UNIX_EPOCH};
+
+use meerkat_config::Domain;
+
+use super::certificate::PairFiles;
+use super::error::{CertificateError, CertificateFault};
+use super::selection::{Choice, Identity, Maker};
+use super::{Source, StoredIdentity, is_public_name, self_signed};
+
+/// After a renewal that failed: there are days left, and a line in the log for each try.
+const RENEWAL_PAUSE_SECONDS: u64 = 6 * 3600;
+
+/// A pair that does not fit may be half of a change: it is read once more before anybody is told.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Patience {
+    /// A pair that cannot be used is left for the next look.
+    LookAgain,
+    /// It is refused, and looked at again when it has changed.
+    Refuse,
+}
+
+/// What the configuration says of certificates, and what came of it.
+pub struct Watched {
+    hosts: Vec<String>,
+    data_dir: PathBuf,
+    pairs: Vec<Pair>,
+    /// Those of domains that were added at run time.
+    pub stored: Vec<StoredIdentity>,
+    /// Those from ACME.
+    pub issued: Vec<StoredIdentity>,
+    uses_acme: bool,
+    self_signed: bool,
+    /// When the server's own certificate may be renewed, after that failed.
+    renew_after: u64,
+    pub watch_seconds: u32,
+}
+
+struct Pair {
+    files: PairFiles,
+    /// The hosts that the configuration gives it.
+    hosts: Vec<String>,
+    /// The files when they were last read.
+    stamp: Stamp,
+    /// The last pair of theirs that was good.
+    identity: Option<Arc<Identity>>,
+    /// A newer good pair, which is not in use while that would leave a served domain without a certificate.
+    candidate: Option<Arc<Identity>>,
+}
+
+/// A certificate in use.
+pub struct Entry {
+    pub identity: Arc<Identity>,
+    pub source: Source,
+    /// The hosts that are assigned to it.
+    hosts: Vec<String>,
+}
+
+/// What changes when a file does: when it was written, its size, and which file it is.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+struct Stamp([Option<(i64, i64, u64, u64)>; 2]);
+
+impl Stamp {
+    fn of(files: &PairFiles) -> Stamp {
+        let of = |file: &Path| {
+            let about = fs::metadata(file).ok()?;
+            Some((about.mtime(), about.mtime_nsec(), about.size(), about.ino()))
+        };
+        Stamp([of(&files.certificate), of(&files.key)])
+    }
+}
+
+impl Watched {
+    /// Reads the configured certificates, or makes one. `before` lends what it has to a pair that cannot be read
+    /// now; what is wrong is returned beside the rest.
+    pub fn read(
+        settings: &meerkat_config::Tls,
+        hosts: &[Domain],
+        data_dir: &Path,
+        maker: &Maker,
+        before: Option<&Watched>,
+    ) -> (Watched, Vec<CertificateError>) {
+        let mut watched = Watched {
+            hosts: hosts.iter().map(|host| host.as_str().to_owned()).collect(),
+            data_dir: data_dir.to_owned(),
+            pairs: Vec::new(),
+            stored: before.map(|before| before.stored.clone()).unwrap_or_default(),
+            issued: before.map(|before| before.issued.clone()).unwrap_or_default(),
+            uses_acme: settings.acme.enabled,
+            self_signed: settings.certificates.is_empty(),
+            renew_after: 0,
+            watch_seconds: settings.watch_seconds,
+        };
+        let mut errors = Vec::new();
+        if watched.self_signed {
+            errors.extend(self_signed::ensure(data_dir, &watched.hosts, &maker.provider, now()).err());
+        }
+        for (files, hosts) in watched.wanted(settings) {
+            let earlier = before.and_then(|before| before.identity_of(&files));
+            let mut pair =
+                Pair { stamp: Stamp::of(&files), files, hosts, identity: earlier, candidate: None };
+            match pair.files.load(&maker.provider) {
+                Ok(certificate) => pair.candidate = Some(Arc::new(maker.identity(certificate))),
+                // That the server's own could not be made is said already.
+                Err(error) if errors.is_empty() || !watched.self_signed => errors.push(error),
+                Err(_) => {}
+            }
+            watched.pairs.push(pair);
+        }
+        errors.extend(watched.promote_candidates().1);
+        (watched, errors)
+    }
+
+    fn wanted(&self, settings: &meerkat_config::Tls) -> Vec<(PairFiles, Vec<String>)> {
+        if self.self_signed {
+            return vec![(self_signed::files(&self.data_dir), self.hosts.clone())];
+        }
+        let configured = settings.certificates.iter().enumerate();
+        let wanted = configured.map(|(index, certificate)| {
+            let files = PairFiles {
+                certificate: certificate.certificate.clone(),
+                key: certificate.key.clone(),
+                table: format!("tls.certificates[{index}]"),
+            };
+            let hosts = certificate.hosts.iter().flatten().map(|host| host.as_str().to_owned());
+            (files, hosts.collect())
+        });
+        wanted.collect()
+    }
+
+    fn identity_of(&self, files: &PairFiles) -> Option<Arc<Identity>> {
+        let same = |pair: &&Pair| pair.files.certificate == files.certificate && pair.files.key == files.key;
+        self.pairs.iter().find(same)?.identity.clone()
+    }
+
+    /// Looks at the files. What has changed and is good is taken up: true if there is any. What is not is returned.
+    pub fn look(&mut self, maker: &Maker, patience: Patience) -> (bool, Vec<CertificateError>) {
+        let (mut has_changed, mut errors) = (false, Vec::new());
+        if self.self_signed
+            && !self.is_self_signed_good()
+            && self.renew_after <= now()
+            && let Err(error) = self_signed::ensure(&self.data_dir, &self.hosts, &maker.provider, now())
+        {
+            errors.push(error);
+            if patience == Patience::Refuse {
+                self.renew_after = now() + RENEWAL_PAUSE_SECONDS;
+            }
+        }
+        for pair in &mut self.pairs {
+            // Taken before the files are read: what changes meanwhile is seen at the next look.
+            let stamp = Stamp::of(&pair.files);
+            if stamp == pair.stamp {
+                continue;
+            }
+            match pair.files.load(&maker.provider) {
+                Ok(certificate) => {
+                    pair.candidate = Some(Arc::new(maker.identity(certificate)));
+                    has_changed = true;
+                }
+                Err(error) => {
+                    pair.candidate = None;
+                    errors.push(error);
+                    if patience == Patience::LookAgain {
+                        continue;
+                    }
+                }
+            }
+            pair.stamp = stamp;
+        }
+        if !has_changed {
+            return (false, errors);
+        }
+        let (taken_up, refused) = self.promote_candidates();
+        if patience == Patience::LookAgain {
+            // The next look reads them again, and reports them.
+            for pair in self.pairs.iter_mut().filter(|pair| pair.candidate.is_some()) {
+                pair.stamp = Stamp([None; 2]);
+            }
+        }
+        errors.extend(refused);
+        (taken_up, errors)
+    }
+
+    /// Puts newly read pairs into use, except one that lacks a served domain which no other certificate has. A renewal hook that
+    /// runs for every certificate of the machine writes such pairs. Returns whether any is in use now, and the refusals.
+    fn promote_candidates(&mut self) -> (bool, Vec<CertificateError>) {
+        let newest = self.pairs.iter().filter_map(|pair| pair.candidate.as_ref().or(pair.identity.as_ref()));
+        let others = self.stored.iter().chain(&self.issued).map(|stored| &stored.identity);
+        let remaining: Vec<_> = newest.chain(others).collect();
+        let is_lost = |host: &&String| {
+            !self.self_signed && remaining.iter().all(|other| !other.certificate.covers(host))
+        };
+        let lost: Vec<String> = self.hosts.iter().filter(is_lost).cloned().collect();
+        let (mut taken_up, mut errors) = (false, Vec::new());
+        for pair in &mut self.pairs {
+            let Some(candidate) = &pair.candidate else { continue };
+            let covered =
+                |host: &&String| pair.identity.as_ref().is_some_and(|old| old.certificate.covers(host));
+            match lost.iter().find(covered) {
+                Some(domain) => {
+                    let (domain, names) = (domain.clone(), candidate.certificate.names.clone());
+                    errors
+                        .push(pair.files.certificate_error(CertificateFault::DropsDomain { domain, names }));
+                }
+                None => (pair.identity, taken_up) = (pair.candidate.take(), true),
+            }
+        }
+        (taken_up, errors)
+    }
+
+    fn is_self_signed_good(&self) -> bool {
+        let identity = self.pairs.first().and_then(|pair| pair.identity.as_ref());
+        identity.is_some_and(|identity| self_signed::serves(&identity.certificate, &self.hosts, now()))
+    }
+
+    pub fn choice(&self) -> Option<Choice> {
+        Choice::new(
+            self.entries().into_iter().map(|entry| (entry.identity, entry.hosts)).collect(),
+            &self.hosts,
+        )
+    }
+
+    /// A certificate from the operator overrides one from ACME, and that overrides the self-signed one.
+    pub fn entries(&self) -> Vec<Entry> {
+        let entry = |source| {
+            move |stored: &StoredIdentity| Entry {
+                identity: stored.identity.clone(),
+                source,
+                hosts: vec![stored.domain.clone()],
+            }
+        };
+        let issued: Vec<_> =
+            self.issued.iter().filter(|issued| !self.has_own_certificate(&issued.domain)).collect();
+        let pairs = self.pairs.iter().filter_map(|pair| {
+            let (identity, mut hosts) = (pair.identity.clone()?, pair.hosts.clone());
+            if !self.self_signed {
+                return Some(Entry { identity, source: Source::File, hosts });
+            }
+            hosts.retain(|host| issued.iter().all(|issued| issued.domain != *host));
+            (!hosts.is_empty() || issued.is_empty()).then_some(Entry {
+                identity,
+                source: Source::SelfSigned,
+                hosts,
+            })
+        });
+        let stored = self.stored.iter().map(entry(Source::Database));
+        pairs.chain(stored).chain(issued.iter().copied().map(entry(Source::Acme))).collect()
+    }
+
+    pub fn has_own_certificate(&self, name: &str) -> bool {
+        let serves = |pair: &Pair| {
+            pair.hosts.iter().any(|host| host == name)
+                || pair.identity.as_ref().is_some_and(|identity| identity.certificate.covers(name))
+        };
+        !self.self_signed && self.pairs.iter().any(serves)
+            || self.stored.iter().any(|stored| stored.domain == name)
+    }
+
+    /// What an operator should know of the certificates in force, a sentence each.
+    pub fn warnings(&self, choice: &Choice) -> Vec<String> {
+        let mut warnings = Vec::new();
+        for identity in &choice.identities {
+            let certificate = &identity.certificate;
+            let (file, now) = (certificate.file.display(), now() as i64);
+            if certificate.valid.1 <= now {
+                warnings.push(format!("the certificate in {file} has expired: clients will refuse it"));
+            } else if certificate.valid.0 > now {
+                warnings.push(format!("the certificate in {file} is not valid yet: clients will refuse it"));
+            }
+        }
+        let is_ordered = |host: &str| self.uses_acme && is_public_name(host);
+        for host in self.hosts.iter().filter(|host| !choice.serves(host) && !is_ordered(host)) {
+            warnings.push(format!(
+                "no certificate is for the served domain {host}: its clients will refuse the one they see"
+            ));
+        }
+        warnings
+    }
+}
+
+/// Seconds since 1970.
+fn now() -> u64 {
+    SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |since| since.as_secs())
+}

@@ -1,0 +1,449 @@
+//! What a stanza's way asks of an account (does it exist, whom does it block, who sees its
+//! presence), in one bounded cache.
+//!
+//! A change is begun, commits, and is ended; then the client is answered: nobody who was told of a
+//! change can still meet what was there before it. Where nodes share a cache, that holds for all of them, and what
+//! this one remembers is looked up there whether it is still so.
+
+mod cache_switch;
+mod change;
+mod contacts;
+pub mod preferences;
+pub mod privacy;
+mod record;
+pub mod reports;
+pub mod shared;
+
+use std::num::NonZeroUsize;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, OnceLock};
+use std::time::Duration;
+
+use ahash::RandomState;
+use arc_swap::ArcSwap;
+use lru::LruCache;
+use meerkat_base::future::Fut;
+use meerkat_config::{Archiving, Config};
+use meerkat_storage::push::{self, PushDevice, PushRecord};
+use meerkat_storage::{AccountNumber, RosterChange, RosterVersion, Store, StoreError};
+use parking_lot::Mutex;
+use tokio::time::Instant;
+use xmpp_core::{BareJid, Jid};
+
+use crate::hooks::Answer;
+pub use change::Change;
+pub use contacts::{Contact, Contacts};
+use preferences::Preferences;
+use privacy::{Privacy, Traffic};
+use shared::{Found, SharedAccounts, Stamp};
+
+const SHARDS: usize = 16;
+/// Invalidations are counted apart for so many parts of all addresses.
+const CHANGES: usize = 1024;
+/// An entry lives no longer where other nodes change accounts, so that an invalidation that was lost mends itself.
+const LIFETIME: Duration = Duration::from_secs(60);
+/// A roster with fewer contacts is read whole, which is one question to the store and not two.
+const LONG: usize = 50;
+/// All guests have this number, which no store gives: reads find nothing, and writes are refused.
+const GUEST: AccountNumber = AccountNumber(0);
+
+/// An account as the router sees it. Shared and never changed: a change makes another one.
+#[derive(Debug, Clone)]
+pub struct AccountInfo {
+    pub number: AccountNumber,
+    pub jid: BareJid,
+    pub banned: bool,
+    /// Its block list (XEP-0191).
+    pub blocked: Arc<[Jid]>,
+    /// Its privacy lists (XEP-0016). `None` for an account that has stored none, even if it has a block list.
+    pub privacy: Option<Arc<Privacy>>,
+    /// What goes into its archive.
+    pub archive: Preferences,
+    /// Its devices that can be woken.
+    pub push: Box<[PushDevice]>,
+    /// How many subscription requests wait for its answer.
+    pub requests: u32,
+    /// Of its whole roster, names and groups too.
+    pub roster: RosterVersion,
+    contacts: Contacts,
+}
+
+pub struct Accounts {
+    store: Arc<dyn Store>,
+    shards: Vec<Mutex<LruCache<BareJid, Entry, RandomState>>>,
+    hasher: RandomState,
+    /// Count invalidations: what was read before one is not kept after it.
+    changes: Vec<AtomicU64>,
+    /// What nodes share, where they do.
+    shared: Option<Arc<SharedAccounts>>,
+    /// The other nodes, which are told of changes.
+    others: OnceLock<Arc<dyn PeerCaches>>,
+    /// Set where a domain has guests.
+    pub guests: OnceLock<Arc<ArcSwap<Config>>>,
+}
+
+/// The other nodes of a cluster, as far as accounts go.
+pub trait PeerCaches: Send + Sync {
+    /// What they remember of these accounts is old. Answers when they know, or after a second.
+    fn forget(&self, accounts: Vec<BareJid>) -> Fut<'static, ()>;
+    /// Is there any?
+    fn are_there(&self) -> bool;
+}
+
+/// The parts of an account that are stored as items.
+#[derive(Default)]
+struct Settings {
+    archive: Preferences,
+    push: Box<[PushDevice]>,
+    privacy: Option<Arc<Privacy>>,
+}
+
+struct Entry {
+    /// `None`: there is no such account. That is remembered too.
+    info: Option<Arc<AccountInfo>>,
+    until: Instant,
+    /// Its version in the shared cache, where there is one.
+    stamp: Option<Stamp>,
+    /// It has changed since. What it was is where its next reading begins.
+    is_old: bool,
+}
+
+impl Accounts {
+    /// Keeps at most `capacity` accounts.
+    pub fn new(store: Arc<dyn Store>, capacity: usize, shared: Option<Arc<SharedAccounts>>) -> Accounts {
+        let per_shard = NonZeroUsize::new(capacity / SHARDS).unwrap_or(NonZeroUsize::MIN);
+        let shard = || {
+            // Bounded afterwards, so that its table grows with use.
+            let mut cache = LruCache::unbounded_with_hasher(RandomState::new());
+            cache.resize(per_shard);
+            Mutex::new(cache)
+        };
+        Accounts {
+            store,
+            shards: (0..SHARDS).map(|_| shard()).collect(),
+            hasher: RandomState::new(),
+            changes: (0..CHANGES).map(|_| AtomicU64::new(0)).collect(),
+            shared,
+            others: OnceLock::new(),
+            guests: OnceLock::new(),
+        }
+    }
+
+    /// To be called once, before the first change.
+    pub fn tell(&self, others: Arc<dyn PeerCaches>) {
+        let _ = self.others.set(others);
+    }
+
+    /// The account, or `None` where there is none. At once when it is remembered, and no other node can change it.
+    pub fn find<'a>(&'a self, jid: &BareJid) -> Answer<'a, Result<Option<Arc<AccountInfo>>, StoreError>> {
+        if self.guests.get().is_some_and(|config| config.load().has_guests(jid.domain())) {
+            let archive = Preferences::of_parts(Some(Archiving::Never), Vec::new(), Vec::new());
+            return Answer::Now(Ok(Some(Arc::new(AccountInfo {
+                archive,
+                ..AccountInfo::without_contacts(GUEST, jid.clone())
+            }))));
+        }
+        if let Some(shared) = &self.shared {
+            let jid = jid.clone();
+            return Answer::later(async move { self.find_shared(shared, jid).await });
+        }
+        if let Some(entry) = self.shard(jid).lock().get_mut(jid).filter(|entry| !entry.is_old) {
+            let now = Instant::now();
+            if entry.until <= now && self.are_changed_here_alone() {
+                entry.until = now + LIFETIME;
+            }
+            if entry.until > now {
+                return Answer::Now(Ok(entry.info.clone()));
+            }
+        }
+        let jid = jid.clone();
+        Answer::later(async move { self.load(jid).await })
+    }
+
+    /// What nodes share, where they do.
+    pub fn shared(&self) -> Option<&SharedAccounts> {
+        self.shared.as_deref()
+    }
+
+    /// To be called before a change of these accounts commits.
+    pub async fn begin(&self, changed: &[BareJid]) -> Change<'_> {
+        let begun = match &self.shared {
+            Some(shared) => Some(shared.begin(changed).await),
+            None => None,
+        };
+        let known = |jid| self.shard(jid).lock().peek(jid).filter(|entry| !entry.is_old)?.info.clone();
+        let known = changed.iter().map(known).collect();
+        Change { accounts: self, changed: changed.to_vec(), known, begun, is_ended: false }
+    }
+
+    /// What this node remembers of it. A change of it is to be begun and ended besides.
+    pub fn forget(&self, jid: &BareJid) {
+        self.changes_of(jid).fetch_add(1, Ordering::SeqCst);
+        if let Some(entry) = self.shard(jid).lock().peek_mut(jid) {
+            entry.is_old = true;
+        }
+    }
+
+    /// An account has changed, and this is what it is now, if what was remembered of it at the change's beginning still
+    /// stands. Where something else has happened to it meanwhile, it is forgotten.
+    fn replace(&self, jid: &BareJid, known: &Arc<AccountInfo>, now: AccountInfo) {
+        self.changes_of(jid).fetch_add(1, Ordering::SeqCst);
+        if let Some(entry) = self.shard(jid).lock().get_mut(jid) {
+            match entry.info.as_ref().is_some_and(|info| Arc::ptr_eq(info, known)) {
+                true => entry.info = Some(Arc::new(now)),
+                false => entry.is_old = true,
+            }
+        }
+    }
+
+    /// Changes may have been missed: nothing is remembered.
+    pub fn forget_all(&self) {
+        self.changes.iter().for_each(|changes| _ = changes.fetch_add(1, Ordering::SeqCst));
+        self.shards.iter().for_each(|shard| shard.lock().clear());
+    }
+
+    async fn find_shared(
+        &self,
+        shared: &SharedAccounts,
+        jid: BareJid,
+    ) -> Result<Option<Arc<AccountInfo>>, StoreError> {
+        let known = self.shard(&jid).lock().get(&jid).filter(|entry| !entry.is_old).and_then(|entry| {
+            let stamp = entry.stamp?;
+            Some((entry.info.clone(), stamp))
+        });
+        let (info, stamp) = match (shared.look(&jid, known.as_ref().map(|(_, stamp)| *stamp)).await, known) {
+            (Found::Same, Some((info, _))) => return Ok(info),
+            (Found::There(info, stamp), _) => (info.map(Arc::new), stamp),
+            (Found::Absent(stamp), _) => {
+                let info = self.read(&jid).await?;
+                shared.put(&jid, info.as_deref(), stamp).await;
+                (info, stamp)
+            }
+            (Found::Nowhere | Found::Same, _) => return self.read(&jid).await,
+        };
+        self.shard(&jid).lock().put(jid, Entry::new(info.clone(), Some(stamp)));
+        Ok(info)
+    }
+
+    async fn load(&self, jid: BareJid) -> Result<Option<Arc<AccountInfo>>, StoreError> {
+        let changes = self.changes_of(&jid).load(Ordering::SeqCst);
+        let info = self.read(&jid).await?;
+        let mut shard = self.shard(&jid).lock();
+        if self.changes_of(&jid).load(Ordering::SeqCst) == changes {
+            shard.put(jid, Entry::new(info.clone(), None));
+        }
+        Ok(info)
+    }
+
+    async fn read(&self, jid: &BareJid) -> Result<Option<Arc<AccountInfo>>, StoreError> {
+        Ok(match self.store.account(jid).await? {
+            None => None,
+            Some(account) => {
+                let blocked = self.store.blocked(account.number).await?;
+                let (roster, requests, contacts) = self.roster(jid, account.number).await?;
+                let Settings { archive, push, privacy } = self.settings(account.number, &blocked).await?;
+                Some(Arc::new(AccountInfo {
+                    number: account.number,
+                    jid: account.jid,
+                    banned: account.banned.is_some(),
+                    blocked: blocked.into(),
+                    privacy,
+                    archive,
+                    push,
+                    requests,
+                    roster,
+                    contacts,
+                }))
+            }
+        })
+    }
+
+    /// Its version, how many requests wait, and the contacts. Of a long roster that was known before only what has changed
+    /// since is read.
+    async fn roster(
+        &self,
+        jid: &BareJid,
+        owner: AccountNumber,
+    ) -> Result<(RosterVersion, u32, Contacts), StoreError> {
+        let known = self.shard(jid).lock().peek(jid).and_then(|entry| entry.info.clone());
+        if let Some(known) = known.filter(|known| known.number == owner && known.contacts.count() >= LONG)
+            && let Some(changes) = self.store.roster_since(owner, known.roster).await?
+        {
+            let requests = self.store.subscription_requests(owner).await?.len() as u32;
+            let (mut version, mut contacts) = (known.roster, known.contacts.clone());
+            for change in changes {
+                let (contact, now) = match change {
+                    RosterChange::Put(item, at) => {
+                        version = at;
+                        let (subscription, ask) = (item.subscription, item.ask);
+                        (item.contact.clone(), Some(Contact { jid: item.contact, subscription, ask }))
+                    }
+                    RosterChange::Removed(contact, at) => {
+                        version = at;
+                        (contact, None)
+                    }
+                };
+                contacts = contacts.with(&contact, now);
+            }
+            return Ok((version, requests, contacts));
+        }
+        let roster = self.store.roster(owner).await?;
+        let requests = roster.items.iter().filter(|item| item.request.is_some()).count() as u32;
+        Ok((roster.version, requests, Contacts::of(roster)))
+    }
+
+    /// Most accounts have none of them, which one read tells.
+    async fn settings(&self, owner: AccountNumber, blocked: &[Jid]) -> Result<Settings, StoreError> {
+        let mut settings = Settings::default();
+        for collection in self.store.collections(owner).await? {
+            match collection.as_str() {
+                preferences::COLLECTION => {
+                    settings.archive = Preferences::read(
+                        &self.store.item(owner, &collection, preferences::KEY).await?.unwrap_or_default(),
+                    )
+                }
+                push::COLLECTION => settings.push = PushRecord::read(&*self.store, owner).await?.devices(),
+                privacy::COLLECTION => {
+                    settings.privacy = Privacy::read(&*self.store, owner, blocked).await?.map(Arc::new)
+                }
+                _ => {}
+            }
+        }
+        Ok(settings)
+    }
+
+    fn shard(&self, jid: &BareJid) -> &Mutex<LruCache<BareJid, Entry, RandomState>> {
+        &self.shards[(self.hasher.hash_one(jid) % SHARDS as u64) as usize]
+    }
+
+    fn changes_of(&self, jid: &BareJid) -> &AtomicU64 {
+        &self.changes[(self.hasher.hash_one(jid) % CHANGES as u64) as usize]
+    }
+
+    /// Then no invalidation can be lost.
+    fn are_changed_here_alone(&self) -> bool {
+        !self.store.is_shared() && !self.others.get().is_some_and(|others| others.are_there())
+    }
+}
+
+impl Entry {
+    fn new(info: Option<Arc<AccountInfo>>, stamp: Option<Stamp>) -> Entry {
+        Entry { info, until: Instant::now() + LIFETIME, stamp, is_old: false }
+    }
+}
+
+impl AccountInfo {
+    /// An account that knows nobody and has set nothing.
+    pub fn without_contacts(number: AccountNumber, jid: BareJid) -> AccountInfo {
+        AccountInfo {
+            number,
+            jid,
+            banned: false,
+            blocked: Arc::default(),
+            privacy: None,
+            archive: Preferences::default(),
+            push: Box::default(),
+            requests: 0,
+            roster: RosterVersion::default(),
+            contacts: Contacts::default(),
+        }
+    }
+
+    pub fn is_guest(&self) -> bool {
+        self.number == GUEST
+    }
+
+    /// Of its block list, the same on all nodes (FNV-1a).
+    pub fn blocks_digest(&self) -> u64 {
+        let mut blocked: Vec<&str> = self.blocked.iter().map(Jid::as_str).collect();
+        blocked.sort_unstable();
+        let bytes = blocked.iter().flat_map(|jid| jid.bytes().chain([0]));
+        bytes.fold(0xcbf2_9ce4_8422_2325, |digest: u64, byte| {
+            (digest ^ u64::from(byte)).wrapping_mul(0x0000_0100_0000_01b3)
+        })
+    }
+
+    pub fn contacts(&self) -> &Contacts {
+        &self.contacts
+    }
+
+    pub fn contact(&self, jid: &BareJid) -> Option<&Contact> {
+        self.contacts.find(jid)
+    }
+
+    /// May `jid` see this account's presence? The account itself always may.
+    pub fn shows_presence_to(&self, jid: &BareJid) -> bool {
+        *jid == self.jid || self.contact(jid).is_some_and(|c| c.subscription.from())
+    }
+
+    /// Does what goes to or comes from this address go into its archive? `default` is the configuration's.
+    pub fn archives(&self, peer: &Jid, default: Archiving) -> bool {
+        self.archive.archives(peer, default, || self.contact(&peer.bare()).is_some())
+    }
+
+    /// Whether it has a block list or privacy lists. Without them, nothing is denied.
+    #[inline]
+    pub fn has_filters(&self) -> bool {
+        !self.blocked.is_empty() || self.privacy.is_some()
+    }
+
+    /// Whether the account refuses contact with `jid`: by its block list, or by a rule of its default privacy list that
+    /// applies to all stanzas.
+    pub fn blocks(&self, jid: &Jid) -> bool {
+        self.denies(None, Traffic::Other, jid)
+    }
+
+    /// Whether a class of stanzas from or to `peer` is denied for the session with this resource, or with `None` for the
+    /// account. The default privacy list includes the block list.
+    pub fn denies(&self, resource: Option<&str>, traffic: Traffic, peer: &Jid) -> bool {
+        match &self.privacy {
+            Some(privacy) => privacy.denies(self, resource, traffic, peer),
+            None => self.is_on_block_list(peer),
+        }
+    }
+
+    /// One's own account is never blocked.
+    pub fn is_on_block_list(&self, jid: &Jid) -> bool {
+        !self.blocked.is_empty()
+            && jid.bare() != self.jid
+            && self.blocked.iter().any(|entry| covers(entry, jid))
+    }
+}
+
+/// Whether an entry of a block list or privacy list matches `jid` (XEP-0191 section 6): as the full JID, the bare JID,
+/// the domain with the resource, or the domain.
+fn covers(entry: &Jid, jid: &Jid) -> bool {
+    entry.domain() == jid.domain()
+        && match (entry.local(), entry.resource()) {
+            (None, None) => true,
+            (Some(_), None) => entry.is_alike_bare(jid),
+            (_, Some(_)) => entry.is_alike(jid),
+        }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// XEP-0191 section 5.
+    #[test]
+    fn what_an_entry_of_a_block_list_means() {
+        let blocks = |entry: &str, jid: &str| {
+            let own = BareJid::parse("romeo@example.com").expect("an address");
+            let blocked = Arc::from([Jid::parse(entry).expect("an address")]);
+            let info = AccountInfo { blocked, ..AccountInfo::without_contacts(AccountNumber(1), own) };
+            info.blocks(&Jid::parse(jid).expect("an address"))
+        };
+        for (entry, blocked, passed) in [
+            ("a@b/c", &["a@b/c"][..], &["a@b", "a@b/d", "b/c", "b"][..]),
+            ("a@b", &["a@b/c", "a@b", "A@B"], &["x@b", "b", "b/c"]),
+            ("b/c", &["b/c"], &["b", "a@b/c", "b/d"]),
+            ("b", &["b", "b/c", "a@b", "a@b/c"], &["a@c.b", "a@c"]),
+            ("example.com", &["juliet@example.com"], &["romeo@example.com", "romeo@example.com/x"]),
+            ("romeo@example.com", &[], &["romeo@example.com/x"]),
+        ] {
+            assert!(blocked.iter().all(|jid| blocks(entry, jid)), "{entry}");
+            assert!(!passed.iter().any(|jid| blocks(entry, jid)), "{entry}");
+        }
+    }
+}

@@ -1,0 +1,146 @@
+//! An account as it is kept in the cache that nodes share.
+//!
+//! What only its owner reads (names of contacts, groups that no privacy list names, passwords) is not in it.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+use meerkat_config::Archiving;
+use meerkat_storage::push::PushDevice;
+use meerkat_storage::{AccountNumber, RosterVersion, Subscription};
+use serde::{Deserialize, Serialize};
+use xmpp_core::{BareJid, Jid};
+
+use super::preferences::Preferences;
+use super::privacy::Privacy;
+use super::{AccountInfo, Contact, Contacts};
+
+#[derive(Serialize, Deserialize)]
+struct Record {
+    /// `None`: there is no such account (any more), and not even its address is told.
+    account: Option<Account>,
+}
+
+#[derive(Serialize, Deserialize)]
+struct Account {
+    /// Keys are hashes of addresses.
+    jid: BareJid,
+    number: AccountNumber,
+    banned: bool,
+    blocked: Vec<Jid>,
+    is_asked: bool,
+    /// How often. Nodes of an earlier release do not say it.
+    #[serde(default)]
+    requests: Option<u32>,
+    roster: RosterVersion,
+    contacts: Vec<(BareJid, Subscription, bool)>,
+    archiving: Option<String>,
+    always: Vec<Jid>,
+    never: Vec<Jid>,
+    /// A record of a release without push lacks it, and is not understood: the store is read.
+    push: Box<[PushDevice]>,
+    /// Releases without privacy lists omit it. No account has any while their nodes can run.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    privacy: Option<Privacy>,
+}
+
+pub fn write(jid: &BareJid, info: Option<&AccountInfo>) -> Bytes {
+    let account = info.map(|info| {
+        let (archiving, always, never) = info.archive.parts();
+        let contact = |contact: &Contact| (contact.jid.clone(), contact.subscription, contact.ask);
+        Account {
+            jid: jid.clone(),
+            number: info.number,
+            banned: info.banned,
+            blocked: info.blocked.to_vec(),
+            is_asked: info.requests > 0,
+            requests: Some(info.requests),
+            roster: info.roster,
+            contacts: info.contacts.iter().map(contact).collect(),
+            archiving: archiving.map(|archiving| archiving.as_str().to_owned()),
+            always: always.to_vec(),
+            never: never.to_vec(),
+            push: info.push.clone(),
+            privacy: info.privacy.as_deref().cloned(),
+        }
+    });
+    let record = Record { account };
+    // Strings, numbers and lists: nothing of them can fail.
+    Bytes::from(serde_json::to_vec(&record).unwrap_or_default())
+}
+
+/// `None`: it is not understood, or of somebody else.
+pub fn read(jid: &BareJid, record: &[u8]) -> Option<Option<AccountInfo>> {
+    let record: Record = serde_json::from_slice(record).ok()?;
+    let Some(account) = record.account else { return Some(None) };
+    if account.jid != *jid {
+        return None;
+    }
+    let archiving = match account.archiving {
+        None => None,
+        Some(word) => Some(*Archiving::ALL.iter().find(|known| known.as_str() == word)?),
+    };
+    // As many as there can be: whoever has to know how many there are counts them.
+    let requests = account.requests.unwrap_or(if account.is_asked { u32::MAX } else { 0 });
+    let contacts = account.contacts.into_iter();
+    let contacts = contacts.map(|(jid, subscription, ask)| Contact { jid, subscription, ask });
+    Some(Some(AccountInfo {
+        number: account.number,
+        jid: account.jid,
+        banned: account.banned,
+        blocked: account.blocked.into(),
+        archive: Preferences::of_parts(archiving, account.always, account.never),
+        push: account.push,
+        privacy: account.privacy.map(Arc::new),
+        requests,
+        roster: account.roster,
+        contacts: Contacts::new(contacts.collect()),
+    }))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_account_is_read_as_it_was_written() {
+        let jid = BareJid::parse("romeo@example.com").expect("an address");
+        let address = |text: &str| Jid::parse(text).expect("an address");
+        let contact = |text: &str, subscription, ask| {
+            let jid = BareJid::parse(text).expect("an address");
+            Contact { jid, subscription, ask }
+        };
+        let privacy = r#"{"groups":{"Capulets":["juliet@example.com"]},"lists":{"default":"a","active":{"orchard":"a"},
+            "lists":{"a":[{"order":1,"allow":false,"subject":{"group":"Capulets"},"traffic":["presence-out"]}]}}}"#;
+        let info = AccountInfo {
+            banned: true,
+            privacy: Some(Arc::new(serde_json::from_str(privacy).expect("privacy lists"))),
+            blocked: Arc::from([address("a@b/c"), address("d")]),
+            archive: Preferences::of_parts(Some(Archiving::Roster), vec![address("e@f")], vec![address("g")]),
+            requests: 2,
+            roster: RosterVersion { epoch: 3, counter: u64::MAX },
+            contacts: Contacts::new(vec![
+                contact("juliet@example.com", Subscription::Both, false),
+                contact("nurse@example.net", Subscription::None, true),
+            ]),
+            ..AccountInfo::without_contacts(AccountNumber(7), jid.clone())
+        };
+        let record = write(&jid, Some(&info));
+        let read_back = read(&jid, &record).expect("understood").expect("an account");
+        assert_eq!(format!("{read_back:?}"), format!("{info:?}"));
+        let none = write(&jid, None);
+        assert!(matches!(read(&jid, &none), Some(None)));
+        assert!(!String::from_utf8_lossy(&none).contains("romeo"));
+
+        let other = BareJid::parse("juliet@example.com").expect("an address");
+        assert!(read(&other, &record).is_none());
+        assert!(read(&jid, &record[..record.len() - 1]).is_none());
+        assert!(read(&jid, b"").is_none());
+
+        // A node of the release before says only that there are requests.
+        let mut earlier: serde_json::Value = serde_json::from_slice(&record).expect("JSON");
+        earlier["account"].as_object_mut().expect("an account").remove("requests");
+        let earlier = read(&jid, earlier.to_string().as_bytes()).expect("understood").expect("an account");
+        assert_eq!(earlier.requests, u32::MAX);
+    }
+}

@@ -1,0 +1,111 @@
+//! Spam and abuse reports (XEP-0377) as they are stored: one JSON item of the reporting account. An account therefore
+//! cannot displace the reports of others, and its reports are exported and deleted with it.
+
+use std::cmp::Reverse;
+use std::fmt;
+
+use meerkat_base::time::Millis;
+use meerkat_storage::records::Collection;
+use meerkat_storage::{AccountNumber, Store, StoreError};
+use serde::{Deserialize, Serialize};
+use xmpp_core::{BareJid, Jid};
+
+const COLLECTION: &str = "spam reports";
+const KEY: &str = "reports";
+/// Reporting accounts that are read from the store at a time.
+const PAGE: usize = 256;
+
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Report {
+    pub time: Millis,
+    /// The reported entity.
+    pub jid: Jid,
+    /// `spam`, `abuse`, `unspecified`, or another reason as the client sent it.
+    pub reason: String,
+    /// The reporter's comment. May be empty.
+    pub text: String,
+    /// The stanza IDs of the reported messages.
+    pub stanza_ids: Vec<String>,
+}
+
+/// Stores an account's reports, and keeps its newest `limit`. A report replaces an earlier one about the same JID.
+pub async fn add(
+    store: &dyn Store,
+    owner: AccountNumber,
+    reports: &[Report],
+    limit: usize,
+) -> Result<(), StoreError> {
+    let add = |stored: &mut Option<Vec<Report>>| {
+        let stored = stored.get_or_insert_default();
+        for report in reports {
+            stored.retain(|earlier| earlier.jid != report.jid);
+            stored.push(report.clone());
+        }
+        stored.drain(..stored.len().saturating_sub(limit));
+    };
+    collection(store, owner).update(KEY, add).await
+}
+
+/// The newest `limit` reports of all accounts with their reporters, oldest first. With `about`, only the reports about
+/// JIDs that it covers as an entry of a block list would.
+pub async fn newest(
+    store: &dyn Store,
+    about: Option<&Jid>,
+    limit: usize,
+) -> Result<Vec<(BareJid, Report)>, StoreError> {
+    let (mut found, mut after) = (Vec::new(), AccountNumber(0));
+    loop {
+        let reporters = store.owners(COLLECTION, after, PAGE).await?;
+        let Some((last, _)) = reporters.last() else { break };
+        after = *last;
+        for (owner, reporter) in reporters {
+            let reports: Vec<Report> = collection(store, owner).read(KEY).await?.unwrap_or_default();
+            let wanted = |report: &Report| about.is_none_or(|about| super::covers(about, &report.jid));
+            found.extend(reports.into_iter().rev().filter(wanted).map(|report| (reporter.clone(), report)));
+        }
+        found.sort_by_key(|(_, report)| Reverse(report.time));
+        found.truncate(limit);
+    }
+    found.reverse();
+    Ok(found)
+}
+
+/// Deletes the reports that [`newest`] finds for `about`, and returns their number.
+pub async fn delete(store: &dyn Store, about: &Jid) -> Result<usize, StoreError> {
+    let delete = |stored: &mut Option<Vec<Report>>| {
+        let mut reports = stored.take().unwrap_or_default();
+        let before = reports.len();
+        reports.retain(|report| !super::covers(about, &report.jid));
+        let deleted = before - reports.len();
+        *stored = (!reports.is_empty()).then_some(reports);
+        deleted
+    };
+    let (mut deleted, mut after) = (0, AccountNumber(0));
+    loop {
+        let reporters = store.owners(COLLECTION, after, PAGE).await?;
+        let Some((last, _)) = reporters.last() else { return Ok(deleted) };
+        after = *last;
+        for (owner, _) in reporters {
+            deleted += collection(store, owner).update(KEY, delete).await?;
+        }
+    }
+}
+
+fn collection(store: &dyn Store, owner: AccountNumber) -> Collection<'_> {
+    Collection { store, owner, name: COLLECTION }
+}
+
+/// One line. The reporter chose every part of it, so line breaks and control characters are escaped.
+impl fmt::Display for Report {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}, reason {:?}", self.jid.as_str().escape_debug(), self.reason)?;
+        if !self.text.is_empty() {
+            write!(f, ", text {:?}", self.text)?;
+        }
+        if !self.stanza_ids.is_empty() {
+            write!(f, ", stanza IDs {:?}", self.stanza_ids)?;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,280 @@
+//! Nodes on one store and one cache, while the cache fails in every way that there is.
+
+mod service;
+
+use std::collections::HashMap;
+use std::sync::atomic::{AtomicUsize, Ordering};
+
+use meerkat_storage::memory::Memory;
+use meerkat_storage::{AccountNumber, Rosters, Store, StoreError, Write, Written};
+use parking_lot::Mutex;
+use rand::rngs::StdRng;
+use rand::{Rng, SeedableRng};
+use tokio::time::sleep;
+use xmpp_core::Jid;
+
+use super::*;
+use crate::account_cache::Accounts;
+use service::{Entry, Service, Weather, Wire};
+
+const STATEMENT: Duration = Duration::from_secs(10);
+const LIFETIME: Duration = Duration::from_secs(60);
+
+/// Nodes that share a store and a cache, and an account whose block list only grows.
+struct Fixture {
+    store: Arc<Memory>,
+    service: Arc<Mutex<Service>>,
+    nodes: Vec<(Arc<Accounts>, Arc<Wire>)>,
+    juliet: BareJid,
+    number: AccountNumber,
+    /// How many entries somebody was told of.
+    told: AtomicUsize,
+}
+
+impl Fixture {
+    async fn new(nodes: u64) -> Arc<Fixture> {
+        let store = Arc::new(Memory::new());
+        let juliet = BareJid::parse("juliet@example.com").expect("an address");
+        let write =
+            Write::CreateAccount { jid: juliet.clone(), secrets: Vec::new(), time: 0, roster_epoch: 1 };
+        let Ok(Written::Account(number)) = store.write(write).await else { panic!("no account") };
+        let service = Arc::new(Mutex::new(Service { identity: 1, careless: false, entries: HashMap::new() }));
+        let nodes = (0..nodes).map(|seed| {
+            let wire = Wire::new(&service, seed);
+            let store: Arc<dyn Store> = store.clone();
+            let shared =
+                SharedAccounts::new(store.clone(), wire.clone(), b"key", LIFETIME, STATEMENT, 1 << 20);
+            (Arc::new(Accounts::new(store, 100, Some(shared))), wire)
+        });
+        let nodes = nodes.collect();
+        let fixture = Fixture { store, service, nodes, juliet, number, told: AtomicUsize::new(0) };
+        // Until the cache is used.
+        sleep(Duration::from_secs(5)).await;
+        Arc::new(fixture)
+    }
+
+    /// Blocks one more.
+    async fn block(&self, node: usize) {
+        let accounts = &self.nodes[node].0;
+        let change = accounts.begin(std::slice::from_ref(&self.juliet)).await;
+        let next = self.store.blocked(self.number).await.expect("a list").len() + 1;
+        let jids = vec![Jid::parse(&format!("a{next}@b")).expect("an address")];
+        let write = Write::Block { owner: self.number, jids, limit: u32::MAX };
+        let written = self.store.write(write).await;
+        change.end(&written, &[]).await;
+        self.told.fetch_max(next, Ordering::SeqCst);
+    }
+
+    /// Reads the list, which is never shorter than somebody was told before.
+    async fn read(&self, node: usize, what: &str) {
+        let told = self.told.load(Ordering::SeqCst);
+        let info = self.nodes[node].0.find(&self.juliet).get().await.expect("reads").expect("an account");
+        let read = info.blocked.len();
+        assert!(read >= told, "{what}: node {node} read {read} entries, and {told} were told before");
+    }
+
+    fn hits(&self) -> (usize, usize) {
+        let sum = |of: fn(&Wire) -> &AtomicUsize| {
+            self.nodes.iter().map(|(_, wire)| of(wire).load(Ordering::Relaxed)).sum()
+        };
+        (sum(|wire| &wire.hits), sum(|wire| &wire.looks))
+    }
+
+    /// One thing that goes wrong, or right again.
+    fn disturb(&self, random: &mut StdRng, copy: &mut Option<HashMap<String, Entry>>) {
+        let node = random.random_range(0..self.nodes.len());
+        let mut service = self.service.lock();
+        match random.random_range(0..10) {
+            0 => service.entries.clear(),
+            1 => *copy = Some(service.entries.clone()),
+            // Restarted from an old copy.
+            2 => {
+                service.identity += 1;
+                service.entries = copy.clone().unwrap_or_default();
+            }
+            3 | 4 => *self.nodes[node].1.weather.lock() = Weather::Away,
+            5 | 6 => *self.nodes[node].1.weather.lock() = Weather::Silent,
+            7 => self.nodes.iter().for_each(|(_, wire)| *wire.weather.lock() = Weather::Silent),
+            _ => self.nodes.iter().for_each(|(_, wire)| *wire.weather.lock() = Weather::Fine),
+        }
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_second_node_reads_what_the_first_one_put_and_learns_of_its_changes() {
+    let fixture = Fixture::new(2).await;
+    for node in [0, 1, 0, 1] {
+        fixture.read(node, "").await;
+    }
+    let (hits, looks) = fixture.hits();
+    assert_eq!((hits, looks), (3, 4));
+    fixture.block(0).await;
+    for node in [1, 0, 1] {
+        fixture.read(node, "").await;
+    }
+    assert_eq!(fixture.hits(), (5, 7));
+    // That there is nobody is shared too, and that there is somebody now.
+    let romeo = BareJid::parse("romeo@example.com").expect("an address");
+    for node in [0, 1] {
+        assert!(fixture.nodes[node].0.find(&romeo).get().await.expect("reads").is_none());
+    }
+    let change = fixture.nodes[0].0.begin(std::slice::from_ref(&romeo)).await;
+    let write = Write::CreateAccount { jid: romeo.clone(), secrets: Vec::new(), time: 0, roster_epoch: 1 };
+    let written = fixture.store.write(write).await;
+    change.end(&written, &[]).await;
+    assert!(fixture.nodes[1].0.find(&romeo).get().await.expect("reads").is_some());
+}
+
+/// The node that made the change could not tell the cache, which the other one still reads.
+#[tokio::test(start_paused = true)]
+async fn a_change_that_the_cache_was_not_told_is_seen_by_a_node_that_reaches_it() {
+    for weather in [Weather::Away, Weather::Silent] {
+        let fixture = Fixture::new(2).await;
+        fixture.read(1, "").await;
+        *fixture.nodes[0].1.weather.lock() = weather;
+        let began = Instant::now();
+        fixture.block(0).await;
+        let took = began.elapsed();
+        assert!(took < Duration::from_millis(1_000), "{took:?}");
+        fixture.read(1, "at once").await;
+        // The next one is not held up again.
+        let began = Instant::now();
+        fixture.block(0).await;
+        assert!(began.elapsed() < Duration::from_millis(100), "{:?}", began.elapsed());
+        fixture.read(1, "again").await;
+        sleep(Duration::from_secs(20)).await;
+        fixture.block(0).await;
+        fixture.read(1, "much later").await;
+        // It comes back, and is used again: cleared, and in another epoch.
+        *fixture.nodes[0].1.weather.lock() = Weather::Fine;
+        sleep(Duration::from_secs(6)).await;
+        let (hits, _) = fixture.hits();
+        for node in [1, 0, 1, 0] {
+            fixture.read(node, "after").await;
+        }
+        assert_eq!(fixture.hits().0, hits + 3);
+    }
+}
+
+/// The changing node dies between its commit and the end.
+#[tokio::test(start_paused = true)]
+async fn a_change_that_nobody_ended_is_not_hidden() {
+    let fixture = Fixture::new(2).await;
+    fixture.read(1, "").await;
+    let change = fixture.nodes[0].0.begin(std::slice::from_ref(&fixture.juliet)).await;
+    fixture.read(1, "under way").await;
+    let jids = vec![Jid::parse("a1@b").expect("an address")];
+    fixture.store.write(Write::Block { owner: fixture.number, jids, limit: 10 }).await.expect("writes");
+    drop(change);
+    fixture.told.store(1, Ordering::SeqCst);
+    for _ in 0..100 {
+        fixture.read(1, "after its death").await;
+        sleep(Duration::from_secs(1)).await;
+    }
+}
+
+/// The database did not answer, for longer than the begun change lives, and commits it long afterwards.
+#[tokio::test(start_paused = true)]
+async fn a_change_without_an_answer_that_is_made_late_is_not_hidden() {
+    for weather in [Weather::Fine, Weather::Away, Weather::Silent] {
+        let fixture = Fixture::new(2).await;
+        fixture.read(1, "").await;
+        let change = fixture.nodes[0].0.begin(std::slice::from_ref(&fixture.juliet)).await;
+        // Nobody is kept from remembering any more.
+        sleep(Duration::from_secs(90)).await;
+        fixture.read(1, "old, and kept").await;
+        *fixture.nodes[0].1.weather.lock() = weather;
+        change.end(&Err(StoreError::Unavailable("no answer".to_owned())), &[]).await;
+        sleep(Duration::from_secs(3)).await;
+        *fixture.nodes[0].1.weather.lock() = Weather::Fine;
+        for _ in 0..20 {
+            sleep(Duration::from_secs(1)).await;
+            fixture.read(1, "not made yet").await;
+        }
+        let jids = vec![Jid::parse("a1@b").expect("an address")];
+        fixture.store.write(Write::Block { owner: fixture.number, jids, limit: 10 }).await.expect("writes");
+        fixture.told.store(1, Ordering::SeqCst);
+        for _ in 0..100 {
+            fixture.read(1, "made late").await;
+            sleep(Duration::from_secs(1)).await;
+        }
+        let before = fixture.hits().0;
+        fixture.read(1, "long after").await;
+        fixture.read(1, "long after").await;
+        assert!(fixture.hits().0 > before, "the cache is used again");
+    }
+}
+
+/// Old contents under a new identity are never read.
+#[tokio::test(start_paused = true)]
+async fn a_cache_that_was_restarted_from_an_old_copy_is_not_believed() {
+    let fixture = Fixture::new(2).await;
+    fixture.read(1, "").await;
+    let old = fixture.service.lock().entries.clone();
+    fixture.block(0).await;
+    {
+        let mut service = fixture.service.lock();
+        service.entries = old;
+        service.identity += 1;
+    }
+    for _ in 0..60 {
+        fixture.read(1, "after the restart").await;
+        fixture.read(0, "after the restart").await;
+        sleep(Duration::from_millis(150)).await;
+    }
+    let (hits, looks) = fixture.hits();
+    assert!(hits + 4 < looks || hits > 10, "it is used again: {hits} of {looks}");
+}
+
+/// Readers and writers on three nodes, while everything goes wrong that can.
+#[tokio::test(start_paused = true)]
+async fn nobody_ever_reads_what_was_before_a_change_that_was_told() {
+    let mut hits = 0;
+    for seed in 0..6 {
+        hits += disturbed(seed, false).await;
+    }
+    assert!(hits > 1_000, "the cache was of no use: {hits}");
+}
+
+/// The test above finds what it is for.
+#[tokio::test(start_paused = true)]
+#[should_panic(expected = "nobody read what was before")]
+async fn a_cache_that_forgets_nothing_is_found_out() {
+    disturbed(0, true).await;
+}
+
+/// Half a minute of it. Gives how often the cache was of use.
+async fn disturbed(seed: u64, careless: bool) -> usize {
+    let fixture = Fixture::new(3).await;
+    fixture.service.lock().careless = careless;
+    let end = Instant::now() + Duration::from_secs(30);
+    let mut tasks = Vec::new();
+    for node in [0, 0, 1, 1, 2, 2] {
+        let fixture = fixture.clone();
+        tasks.push(tokio::spawn(async move {
+            while Instant::now() < end {
+                fixture.read(node, &format!("seed {seed}")).await;
+                sleep(fixture.nodes[node].1.micros(10_000)).await;
+            }
+        }));
+    }
+    for node in 0..3 {
+        let fixture = fixture.clone();
+        tasks.push(tokio::spawn(async move {
+            while Instant::now() < end {
+                sleep(fixture.nodes[node].1.micros(1_000_000)).await;
+                fixture.block(node).await;
+            }
+        }));
+    }
+    let mut random = StdRng::seed_from_u64(seed);
+    let mut copy = None;
+    while Instant::now() < end {
+        sleep(Duration::from_millis(random.random_range(0..3_000))).await;
+        fixture.disturb(&mut random, &mut copy);
+    }
+    for task in tasks {
+        task.await.expect("nobody read what was before");
+    }
+    fixture.hits().0
+}

@@ -1,0 +1,195 @@
+//! The flush: what waits for an account is given to the first of its sessions that became willing
+//! (delivery: first-willing-session, nobody-left-waiting).
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use ahash::HashSet;
+use meerkat_storage::{AccountNumber, MessageId, Saved, StoreError};
+use xmpp_core::{BareJid, Element, Stanza, date, ns};
+
+use crate::Router;
+use crate::account_cache::privacy::Traffic;
+use crate::peers::{PeerReply, PeerRequest};
+use crate::session::{Delivery, Put, Session};
+
+/// Messages read from the store at a time.
+const PAGE: usize = 64;
+/// How long a session waits that could not be given what waits for it.
+const READ_AGAIN: Duration = Duration::from_secs(1);
+
+/// How long another node may take to say what its sessions hold.
+const HELD: Duration = Duration::from_secs(1);
+
+/// A pass over an account's offline messages. It omits those that a session has received and not yet acknowledged
+/// (delivery: waits-until-acknowledged).
+pub struct OfflineCursor {
+    account: BareJid,
+    owner: AccountNumber,
+    held_elsewhere: HashSet<MessageId>,
+    after: MessageId,
+    /// Counted at the start, so that senders cannot prolong the pass.
+    left: usize,
+}
+
+impl OfflineCursor {
+    pub async fn open(
+        account: BareJid,
+        owner: AccountNumber,
+        router: &Router,
+    ) -> Result<OfflineCursor, StoreError> {
+        let left = router.store.count_waiting(owner).await? as usize;
+        let held_elsewhere = router.unacknowledged_elsewhere(&account).await;
+        Ok(OfflineCursor { account, owner, held_elsewhere, after: MessageId(0), left })
+    }
+
+    /// `None` at the end. A page before that may be empty.
+    pub async fn next_page(&mut self, router: &Router) -> Result<Option<Vec<Saved>>, StoreError> {
+        if self.left == 0 {
+            return Ok(None);
+        }
+        let mut page = router.store.waiting(self.owner, self.after, PAGE.min(self.left)).await?;
+        let Some(last) = page.last() else { return Ok(None) };
+        (self.after, self.left) = (last.id, self.left.saturating_sub(page.len()));
+        let sessions = router.sessions_of(&self.account);
+        page.retain(|Saved { id, .. }| {
+            !self.held_elsewhere.contains(id) && !sessions.iter().any(|s| s.has_unacknowledged(*id))
+        });
+        Ok(Some(page))
+    }
+}
+
+impl Router {
+    /// Gives the session what waits for its account, in a task of its own that may wait for room in
+    /// the mailbox. A session that is being given it already looks once more.
+    pub fn give_backlog(self: &Arc<Self>, session: &Arc<Session>) {
+        if !session.begin_backlog() {
+            return;
+        }
+        self.read_on(session);
+    }
+
+    /// Ends what `Session::begin_backlog` began for a session that was about to become willing, so that
+    /// no message overtakes what waits: the account's first willing session is given that now.
+    pub fn read_or_release_backlog(self: &Arc<Self>, session: &Arc<Session>, is_first: bool) {
+        if is_first || !session.end_backlog() {
+            self.read_on(session);
+        }
+    }
+
+    fn read_on(self: &Arc<Self>, session: &Arc<Session>) {
+        let (router, session) = (self.clone(), session.clone());
+        tokio::spawn(async move {
+            loop {
+                let Err(error) = router.read_backlog(&session).await else {
+                    if session.end_backlog() {
+                        return;
+                    }
+                    continue;
+                };
+                tracing::warn!(jid = %session.jid, %error, "what waits could not be read");
+                // Nobody is online and left waiting (delivery: nobody-left-waiting): the store may be back by then.
+                session.suspend_backlog();
+                tokio::time::sleep(READ_AGAIN).await;
+                session.resume_backlog();
+                let is_willing = session.presence().is_some_and(|presence| presence.priority >= 0);
+                if session.ended().is_some() || !is_willing {
+                    while !session.end_backlog() {}
+                    return;
+                }
+            }
+        });
+    }
+
+    async fn read_backlog(self: &Arc<Self>, session: &Arc<Session>) -> Result<(), StoreError> {
+        let account = session.jid.bare();
+        let mut after = MessageId(0);
+        let held_elsewhere = self.unacknowledged_elsewhere(&account).await;
+        loop {
+            let page = self.store.waiting(session.account, after, PAGE).await?;
+            let Some(last) = page.last() else { return Ok(()) };
+            after = last.id;
+            let info = self.accounts.find(&account).get().await?;
+            for waiting in page {
+                if session.transfers_to().is_some() {
+                    return Ok(());
+                }
+                let held = held_elsewhere.contains(&waiting.id)
+                    || self
+                        .sessions_of(&account)
+                        .iter()
+                        .any(|s| s.id != session.id && s.has_unacknowledged(waiting.id));
+                // XEP-0013 section 2.2. Newer messages may be live ones that found no room in the mailbox.
+                let is_left_to_client = session.retrieves_offline() && waiting.time <= session.opened;
+                if held || is_left_to_client || session.was_delivered(waiting.id) {
+                    continue;
+                }
+                let stanza = match self.queued_stanza(session, &waiting) {
+                    Some(stanza) => stanza,
+                    None => continue,
+                };
+                if let Some((info, from)) = info.as_ref().zip(stanza.from.as_ref())
+                    && info.denies(session.jid.resource(), Traffic::Message, from)
+                {
+                    // A message that only this session's active list denies is kept for another session.
+                    if info.denies(None, Traffic::Message, from) {
+                        self.store.acknowledged(session.account, waiting.id);
+                    }
+                    continue;
+                }
+                let trace = self.tracer.context(&stanza, waiting.time);
+                let delivery = Delivery::saved(stanza, waiting.time, Some(waiting.id)).traced(trace);
+                if session.put_waiting(Arc::new(delivery)).await == Put::Gone {
+                    return Ok(());
+                }
+            }
+        }
+    }
+
+    /// What the account's sessions on other nodes hold (delivery: first-willing-session). A node that does not say so in time may
+    /// be gone; what it holds comes twice rather than not at all.
+    async fn unacknowledged_elsewhere(&self, account: &BareJid) -> HashSet<MessageId> {
+        let nodes = self.nodes_of(account);
+        if nodes.is_empty() {
+            return HashSet::default();
+        }
+        let told = self
+            .request_from_all(&nodes, &PeerRequest::Unacknowledged { account: account.clone() }, HELD)
+            .await;
+        let held = told.into_iter().filter_map(|told| match told {
+            PeerReply::Unacknowledged(ids) => Some(ids),
+            _ => None,
+        });
+        held.flatten().collect()
+    }
+
+    /// A saved message as it is given later: with its id, and with the time at which it came
+    /// (XEP-0203; XEP-0160 section 3: `from` is the domain).
+    pub fn queued_stanza(&self, session: &Session, waiting: &Saved) -> Option<Stanza> {
+        let stanza = match Stanza::read(&waiting.stanza) {
+            Ok(stanza) => stanza,
+            Err(error) => {
+                tracing::error!(jid = %session.jid, id = waiting.id.0, ?error, "a saved message cannot be read");
+                return None;
+            }
+        };
+        let mut stanza = match self.shows_id(waiting.archived) {
+            true => self.with_stanza_id(&stanza, &session.jid.bare(), session.account, waiting.id),
+            false => stanza,
+        };
+        add_delay(&mut stanza, session.jid.domain(), waiting.time);
+        Some(stanza)
+    }
+}
+
+/// Adds `<delay/>` by the domain, unless it added one before (delivery: numbered-when-written).
+pub fn add_delay(stanza: &mut Stanza, domain: &str, time: u64) {
+    let ours = |c: &xmpp_core::stanza::ChildRef<'_>| {
+        c.name == "delay" && c.ns == ns::DELAY && c.element().attribute("from") == Some(domain)
+    };
+    if stanza.payload.children().any(|child| ours(&child)) {
+        return;
+    }
+    let delay = Element::new("delay", ns::DELAY).attr("from", domain).attr("stamp", date::format_utc(time));
+    stanza.payload.push(&delay);
+}

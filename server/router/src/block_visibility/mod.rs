@@ -1,0 +1,98 @@
+//! Presence that a change of a block list shows or hides (XEP-0191 sections 3.3 and 3.4).
+
+mod privacy;
+
+use std::sync::Arc;
+
+use cluster::SessionId;
+use xmpp_core::BareJid;
+
+use crate::Router;
+use crate::account_cache::AccountInfo;
+use crate::account_cache::privacy::Traffic;
+use crate::peers::{ANSWERED, PeerRequest};
+use crate::presence_broadcast::{PresenceBroadcast, unavailable_from};
+
+/// The change of a block list, as others see it.
+#[derive(Debug, Clone)]
+pub struct VisibilityChange {
+    pub account: BareJid,
+    /// To these sessions the account's sessions are gone.
+    pub gone: Vec<SessionId>,
+    /// These see them again.
+    pub back: Vec<SessionId>,
+    /// The contacts that the account's own sessions see again.
+    pub seen: Vec<BareJid>,
+}
+
+impl Router {
+    /// An account that is blocked now sees the blocker go, one that is blocked no more sees it again, as far as they
+    /// may see its presence at all, and is seen again.
+    pub async fn show_difference(self: &Arc<Self>, before: &AccountInfo, after: &AccountInfo) {
+        let account = after.jid.clone();
+        let mut sight = VisibilityChange { account, gone: Vec::new(), back: Vec::new(), seen: Vec::new() };
+        // With privacy lists the difference depends on the session, and `apply_visibility` finds it.
+        if before.privacy.is_none() && after.privacy.is_none() {
+            self.compare_block_lists(before, after, &mut sight).await;
+        }
+        let nodes = self.nodes_of(&after.jid);
+        self.request_from_all(&nodes, &PeerRequest::ChangeVisibility(sight.clone()), ANSWERED).await;
+        self.apply_visibility(&sight, after).await;
+    }
+
+    /// Notifies the contacts on other servers, and adds the others to `sight`.
+    async fn compare_block_lists(
+        &self,
+        before: &AccountInfo,
+        after: &AccountInfo,
+        sight: &mut VisibilityChange,
+    ) {
+        for contact in after.contacts().iter().filter(|contact| contact.subscription.from()) {
+            let remote = contact.jid.jid();
+            if !self.is_served(remote.domain()) && before.blocks(&remote) != after.blocks(&remote) {
+                let presences = match after.blocks(&remote) {
+                    true => self.available_resources(&after.jid).iter().map(unavailable_from).collect(),
+                    false => self.presences(&after.jid.jid(), &remote, true).await,
+                };
+                for presence in presences {
+                    self.notify_remote(presence.with_to(remote.clone()));
+                }
+            }
+            for entry in self.cluster.find(&contact.jid).iter() {
+                match (before.blocks(&entry.jid), after.blocks(&entry.jid)) {
+                    (false, true) => sight.gone.push(entry.session),
+                    (true, false) => sight.back.push(entry.session),
+                    _ => {}
+                }
+            }
+        }
+        let seen = after.contacts().iter().filter(|contact| contact.subscription.to());
+        let is_back = |jid: &BareJid| before.blocks(&jid.jid()) && !after.blocks(&jid.jid());
+        sight.seen = seen.map(|contact| &contact.jid).filter(|jid| is_back(jid)).cloned().collect();
+    }
+
+    /// For the account's sessions on this node.
+    pub(crate) async fn apply_visibility(self: &Arc<Self>, sight: &VisibilityChange, after: &AccountInfo) {
+        let own_sessions = self.sessions_of(&after.jid);
+        for session in &own_sessions {
+            let _turn = session.presence_lock.lock();
+            let Some(presence) = session.presence() else { continue };
+            let gone = unavailable_from(&session.jid);
+            // Not by what the account blocks now: that is what the viewers are told.
+            let showing =
+                |stanza| PresenceBroadcast { stanza, from: &session.jid, own: None, time: self.now() };
+            showing(&gone).to_sessions(&sight.gone, self);
+            showing(&presence.stanza).to_sessions(&sight.back, self);
+        }
+        for session in &own_sessions {
+            Box::pin(self.apply_privacy_change(session)).await;
+            for to in session.forget_directed(|jid| after.denies(session.jid.resource(), Traffic::Other, jid))
+            {
+                Box::pin(self.send(unavailable_from(&session.jid).with_to(to))).await;
+            }
+        }
+        for session in own_sessions.iter().filter(|session| session.is_available()) {
+            self.show_contacts(&sight.seen, session, after).await;
+        }
+    }
+}

@@ -1,0 +1,126 @@
+//! Stanzas whose commit is in doubt (delivery: unanswered-commit). They stay uncounted until the outcome is known, and are
+//! delivered late if they were committed. Later stanzas of their senders are held too, since `h` counts in order.
+
+use std::sync::Arc;
+
+use ahash::{HashMap, HashSet};
+use cluster::SessionId;
+use futures_util::future::join_all;
+use meerkat_storage::in_doubt::Outcome;
+use meerkat_storage::{Doubt, MessageId};
+
+use super::Pending;
+use crate::hooks::Sender;
+use crate::session::Session;
+use crate::{Router, in_doubt};
+
+/// At most one batch, and as many later stanzas as its senders may have pending.
+pub struct Held {
+    pub doubt: Doubt,
+    /// From the batch of the commit, and from later ones.
+    stanzas: Vec<Pending>,
+    followers: Vec<Pending>,
+    /// Each has one more pending stanza than it sent, which keeps its reader waiting until all is resolved.
+    sessions: HashMap<SessionId, Arc<Session>>,
+    remote_streams: HashSet<u64>,
+}
+
+impl Held {
+    /// Takes the stanzas of the commit out of its batch, and those that follow them.
+    pub fn new(doubt: Doubt, batch: &mut Vec<Pending>, router: &Arc<Router>) -> Held {
+        let (stanzas, followers, sessions, remote_streams) = Default::default();
+        let mut held = Held { doubt, stanzas, followers, sessions, remote_streams };
+        for pending in std::mem::take(batch) {
+            if pending.needs_save() {
+                held.hold_sender(&pending, router);
+            } else if !held.holds_sender_of(&pending) {
+                batch.push(pending);
+                continue;
+            }
+            held.stanzas.push(pending);
+        }
+        held
+    }
+
+    /// A client that can resume keeps its session, and learns the outcome from `h` when it does. The stream of another
+    /// server or a component waits for the outcome.
+    fn hold_sender(&mut self, pending: &Pending, router: &Arc<Router>) {
+        match &pending.routed.sender {
+            Sender::Session(session) if self.sessions.insert(session.id, session.clone()).is_none() => {
+                session.inbound.begin(0);
+                router.disconnect(session);
+            }
+            Sender::Remote(receipt) => _ = self.remote_streams.insert(receipt.inbound.id),
+            Sender::Operator(_) => _ = router.refuse(&pending.routed, &in_doubt()),
+            Sender::Session(_) | Sender::Server => {}
+        }
+    }
+
+    /// Takes the stanzas out of a later batch that must not overtake a held one.
+    pub fn take_followers(&mut self, batch: &mut Vec<Pending>) {
+        let followers: Vec<Pending> = batch.extract_if(.., |pending| self.holds_sender_of(pending)).collect();
+        self.followers.extend(followers);
+    }
+
+    fn holds_sender_of(&self, pending: &Pending) -> bool {
+        match &pending.routed.sender {
+            Sender::Session(session) => self.sessions.contains_key(&session.id),
+            Sender::Remote(receipt) => self.remote_streams.contains(&receipt.inbound.id),
+            Sender::Server | Sender::Operator(_) => false,
+        }
+    }
+
+    /// Takes the stanzas that a service has delivered already, as far as their sessions can count them in order. Their
+    /// clients would send them a second time otherwise.
+    fn take_delivered(&mut self) -> Vec<Pending> {
+        let mut blocked = HashSet::default();
+        let is_countable = |pending: &mut Pending| {
+            let Some(session) = pending.routed.session() else { return false };
+            if !matches!(pending.behind, super::AfterSave::Copy) {
+                blocked.insert(session.id);
+            }
+            !blocked.contains(&session.id)
+        };
+        self.stanzas.extract_if(.., is_countable).collect()
+    }
+
+    /// Acts on the outcome. Returns the stanzas that still have to pass through a commit, in their order.
+    ///
+    /// Unsaved stanzas of clients and operators are not among them: their senders may have sent them again elsewhere.
+    pub async fn resolve(mut self, outcome: Outcome, router: &Arc<Router>) -> Vec<Pending> {
+        match outcome {
+            Outcome::Aborted => router.decide_batch(&mut self.take_delivered(), Vec::new()),
+            Outcome::Committed(ids) => {
+                let committed = self.stanzas.iter_mut().filter(|pending| pending.needs_save()).zip(ids);
+                let checks = committed.map(|(pending, id)| {
+                    pending.routed.saved = Some(id);
+                    skip_delivery_if_acknowledged(pending, router)
+                });
+                join_all(checks).await;
+                router.decide_batch(&mut self.stanzas, Vec::new());
+            }
+            Outcome::Unknown => {
+                let all = self.stanzas.drain(..).chain(self.followers.drain(..));
+                all.for_each(|pending| router.refuse_pending(pending, in_doubt()));
+            }
+        }
+        for session in self.sessions.values() {
+            session.inbound.abandon_connection();
+            session.inbound.finish(0);
+        }
+        let mut unsaved: Vec<Pending> = self.stanzas.into_iter().chain(self.followers).collect();
+        unsaved.retain(|pending| !matches!(pending.routed.sender, Sender::Operator(_)));
+        router.drop_abandoned(&mut unsaved);
+        unsaved
+    }
+}
+
+/// Other nodes could read the message meanwhile, and its recipient may have it already.
+async fn skip_delivery_if_acknowledged(pending: &mut Pending, router: &Router) {
+    let owner = pending.routed.owners.iter().find(|owner| owner.role.waits);
+    let Some((owner, id)) = owner.zip(pending.routed.saved) else { return };
+    let next = router.store.waiting(owner.account, MessageId(id.0.saturating_sub(1)), 1).await;
+    if next.is_ok_and(|next| next.first().is_none_or(|saved| saved.id != id)) {
+        pending.behind = super::AfterSave::Copy;
+    }
+}

@@ -1,0 +1,281 @@
+//! The save: drafts of all sessions are gathered, saved in one commit, and delivered in the order of
+//! their ids (delivery: saved-first, sender-order, commit-order).
+//!
+//! Batches come of being busy: await one, drain the rest; and of a store's pace, where it has one. What needs no save but comes behind
+//! something that does passes through here too, so that a session's stanzas keep their order.
+
+mod held;
+pub mod pacing;
+
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
+use bytes::Bytes;
+use meerkat_storage::{Draft, MessageId, StoreError};
+use meerkat_telemetry::traces::Span;
+use tokio::sync::mpsc;
+use tokio::time::{Instant, sleep_until, timeout};
+use xmpp_core::{Jid, StanzaError};
+
+use crate::hooks::{RoutedStanza, Verdict};
+use crate::{Handled, Router, wait};
+use held::Held;
+use pacing::Pace;
+
+/// Stanzas that may wait for the committing task. A sender of one more waits.
+pub(crate) const QUEUE: usize = 8_192;
+/// Stanzas in one commit.
+const BATCH: usize = 512;
+/// If a commit cannot start within these times, its stanzas are checked again for senders that have moved on.
+const START_WITHIN_SECONDS: [u64; 4] = [1, 2, 4, 8];
+/// A stanza whose commit has not started after this long is left to its client to send again.
+const LONG_STALL: Duration = Duration::from_secs(4);
+/// How long a save waits for a starting node to compare its database with the cluster's.
+const AGREEMENT: Duration = Duration::from_secs(2);
+
+/// A stanza on its way through a commit.
+pub(crate) struct Pending {
+    routed: RoutedStanza,
+    behind: AfterSave,
+    bytes: usize,
+}
+
+/// What comes behind the save.
+enum AfterSave {
+    Deliver(Jid),
+    /// It goes to the route of this address.
+    Route(Jid),
+    /// Only its sender's archive has it.
+    SenderOnly(Verdict),
+    /// It was delivered by a service or by another node; its sender's other sessions get copies.
+    Copy,
+}
+
+impl Pending {
+    pub(crate) fn new(routed: RoutedStanza, to: Jid) -> Pending {
+        Pending::before(routed, AfterSave::Deliver(to))
+    }
+
+    pub(crate) fn for_route(routed: RoutedStanza, address: Jid) -> Pending {
+        Pending::before(routed, AfterSave::Route(address))
+    }
+
+    pub(crate) fn for_sender_only(routed: RoutedStanza, verdict: Verdict) -> Pending {
+        Pending::before(routed, AfterSave::SenderOnly(verdict))
+    }
+
+    pub(crate) fn for_copies(routed: RoutedStanza) -> Pending {
+        Pending::before(routed, AfterSave::Copy)
+    }
+
+    fn before(routed: RoutedStanza, behind: AfterSave) -> Pending {
+        let bytes = routed.stanza.payload.len_bytes() + 200;
+        Pending { routed, behind, bytes }
+    }
+
+    /// Whether it is to be saved, and is not yet.
+    fn needs_save(&self) -> bool {
+        !self.routed.owners.is_empty() && self.routed.saved.is_none()
+    }
+
+    pub(crate) fn draft(&self) -> Option<Draft> {
+        if !self.needs_save() {
+            return None;
+        }
+        let mut stanza = Vec::with_capacity(self.bytes + 100);
+        self.routed.stanza.write(&mut stanza);
+        Some(Draft {
+            time: self.routed.time,
+            owners: self.routed.owners.clone(),
+            stanza: Bytes::from(stanza),
+        })
+    }
+}
+
+impl Router {
+    /// Hands a stanza to the committing task.
+    pub(crate) async fn commit(self: &Arc<Self>, pending: Pending) -> Handled {
+        if let Some(session) = pending.routed.session() {
+            if !session.inbound.is_in_lane(0) {
+                Box::pin(session.inbound.change_lane(0)).await;
+            }
+            session.inbound.begin(pending.bytes);
+        }
+        if let Err(mpsc::error::SendError(pending)) = self.commits.send(pending).await {
+            // The server stops: not saved, hence not acknowledged either.
+            self.refuse_pending(pending, wait());
+        }
+        Handled::AfterCommit
+    }
+
+    /// Returns the stanzas whose commit is in doubt. All others are decided.
+    async fn commit_batch(self: &Arc<Self>, batch: &mut Vec<Pending>) -> Option<Held> {
+        let saving = batch.iter().filter(|pending| pending.needs_save());
+        let spans: Vec<Span> = saving
+            .map(|pending| pending.routed.span.context().span("save"))
+            .filter(Span::is_recording)
+            .collect();
+        let saved = self.save_batch(batch).await;
+        for span in spans {
+            span.set("meerkat.batch.messages", &batch.iter().filter(|pending| pending.needs_save()).count());
+            if let Err(error) = &saved {
+                span.fail(error);
+            }
+        }
+        let (ids, held) = match saved {
+            Ok(ids) => (ids, None),
+            Err(StoreError::InDoubt(doubt)) => (Vec::new(), Some(Held::new(doubt, batch, self))),
+            Err(error) => {
+                // The store logs when it begins to fail, and when it recovers.
+                tracing::debug!(%error, "failed to save messages: their senders get a temporary error");
+                (Vec::new(), None)
+            }
+        };
+        self.decide_batch(batch, ids);
+        held
+    }
+
+    async fn save_batch(&self, batch: &mut Vec<Pending>) -> Result<Vec<MessageId>, StoreError> {
+        let _committing = self.committing.lock().await;
+        let mut limits = START_WITHIN_SECONDS.into_iter();
+        loop {
+            self.drop_abandoned(batch);
+            let drafts: Vec<Draft> = batch.iter().filter_map(Pending::draft).collect();
+            if drafts.is_empty() {
+                return Ok(Vec::new());
+            }
+            if !*self.is_database_agreed.borrow() {
+                Box::pin(self.until_database_agreed()).await?;
+            }
+            let Some(seconds) = limits.next() else { return self.store.save(drafts).await };
+            let deadline = Instant::now() + Duration::from_secs(seconds);
+            if let Some(ids) = self.store.save_before(drafts, deadline).await? {
+                return Ok(ids);
+            }
+            self.interrupt_stalled(batch);
+        }
+    }
+
+    /// Drops the unsaved stanzas that their clients send again on another stream (delivery: client-retry).
+    fn drop_abandoned(&self, batch: &mut Vec<Pending>) {
+        batch.retain(|pending| {
+            let Some(session) = pending.routed.session() else { return true };
+            if self.is_superseded(session) {
+                self.abandon_session(session);
+            }
+            let is_abandoned = session.inbound.is_abandoned();
+            if is_abandoned {
+                session.inbound.finish(pending.bytes);
+            }
+            !is_abandoned
+        });
+    }
+
+    /// After a long stall a client may have retried on a session that has ended again, which leaves no trace here. So its
+    /// stanzas are not saved; if it is still there, it resumes and sends them again.
+    fn interrupt_stalled(&self, batch: &[Pending]) {
+        let stalled = batch.iter().filter(|pending| pending.routed.came.elapsed() > LONG_STALL);
+        for session in stalled.filter_map(|pending| pending.routed.session()) {
+            if session.inbound.is_managed() && !session.inbound.is_abandoned() {
+                session.inbound.abandon_connection();
+                self.disconnect(session);
+            }
+        }
+    }
+
+    /// While this is false, messages are not saved: the node may be connected to an old primary (delivery: one-database).
+    pub fn set_database_agreed(&self, is_agreed: bool) {
+        self.is_database_agreed.send_if_modified(|agreed| std::mem::replace(agreed, is_agreed) != is_agreed);
+    }
+
+    async fn until_database_agreed(&self) -> Result<(), StoreError> {
+        let mut agreed = self.is_database_agreed.subscribe();
+        let in_time = timeout(AGREEMENT, agreed.wait_for(|is_agreed| *is_agreed)).await.is_ok();
+        in_time
+            .then_some(())
+            .ok_or_else(|| StoreError::Unavailable("this node has not joined its cluster".to_owned()))
+    }
+
+    /// Delivers the stanzas in their order. Those that need a save and get none of the ids are refused.
+    fn decide_batch(self: &Arc<Self>, batch: &mut Vec<Pending>, ids: Vec<MessageId>) {
+        let mut ids = ids.into_iter();
+        for mut pending in batch.drain(..) {
+            if pending.needs_save() {
+                pending.routed.saved = ids.next();
+            }
+            // An error for a message that a service has delivered would invite a duplicate.
+            if pending.needs_save() && !matches!(pending.behind, AfterSave::Copy) {
+                self.refuse_pending(pending, wait());
+                continue;
+            }
+            let Pending { routed, behind, bytes } = pending;
+            let (session, came) = (routed.session().cloned(), routed.came);
+            self.after_save(routed, behind);
+            if let Some(session) = session {
+                self.metrics.routed(came.elapsed());
+                session.inbound.finish(bytes);
+            }
+        }
+    }
+
+    fn refuse_pending(self: &Arc<Self>, pending: Pending, error: StanzaError) {
+        self.refuse(&pending.routed, &error);
+        if let Some(session) = pending.routed.session() {
+            self.metrics.routed(pending.routed.came.elapsed());
+            session.inbound.finish(pending.bytes);
+        }
+    }
+
+    /// Behind the save, or in the turn of what needed none.
+    fn after_save(self: &Arc<Self>, routed: RoutedStanza, behind: AfterSave) {
+        match behind {
+            AfterSave::Deliver(to) => self.deliver(&routed, &to),
+            AfterSave::Route(address) => self.deliver_to_route(&routed, &address),
+            AfterSave::Copy => self.copy_undelivered(&routed),
+            AfterSave::SenderOnly(verdict) => drop(self.apply_verdict(&routed, verdict)),
+        }
+    }
+}
+
+/// The committing task. Ends when the router is gone.
+pub(crate) async fn run(router: Weak<Router>, mut pending: mpsc::Receiver<Pending>, mut pace: Pace) {
+    let mut batch = Vec::new();
+    while pending.recv_many(&mut batch, BATCH).await > 0 {
+        if batch.iter().any(Pending::needs_save) {
+            if let Some(until) = pace.waits_until() {
+                sleep_until(until).await;
+                let came = batch.len();
+                while batch.len() < BATCH
+                    && let Ok(more) = pending.try_recv()
+                {
+                    batch.push(more);
+                }
+                pace.waited(batch.len() > came);
+            }
+            pace.begins();
+        }
+        let Some(router) = router.upgrade() else { return };
+        while let Some(held) = router.commit_batch(&mut batch).await {
+            batch = Box::pin(until_resolved(held, &mut pending, &router)).await;
+        }
+    }
+}
+
+/// Refuses the saves of other senders until the outcome of a commit is known. Returns the stanzas that were held.
+async fn until_resolved(
+    mut held: Held,
+    pending: &mut mpsc::Receiver<Pending>,
+    router: &Arc<Router>,
+) -> Vec<Pending> {
+    let (doubt, mut batch) = (held.doubt.clone(), Vec::new());
+    loop {
+        tokio::select! {
+            biased;
+            outcome = doubt.outcome() => return held.resolve(outcome, router).await,
+            1.. = pending.recv_many(&mut batch, BATCH) => {
+                held.take_followers(&mut batch);
+                router.decide_batch(&mut batch, Vec::new());
+            }
+        }
+    }
+}

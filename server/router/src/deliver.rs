@@ -1,0 +1,211 @@
+//! Delivery: a message is put into the mailboxes of those who are to get it, and the *delivered* hooks make their
+//! copies; where nobody is there the *offline* hooks are called. Synchronous: nothing here asks a store or waits for
+//! anybody.
+
+use std::sync::Arc;
+
+use cluster::{AccountSessions, Entry, SessionId};
+use meerkat_storage::{AccountNumber, MessageId};
+use smallvec::SmallVec;
+use xmpp_core::{BareJid, Jid, Kind, Stanza};
+
+use crate::Router;
+use crate::hooks::{Delivered, Given, RecipientSide, RoutedStanza, SenderSide};
+use crate::message::{Targets, targets};
+use crate::peers::SessionLocation;
+use crate::session::{Delivery, Put, Session};
+use crate::session_end::first_willing;
+
+type AllGiven = SmallVec<[Given; 4]>;
+
+impl Router {
+    /// Delivers a message that is saved or that needs no save.
+    pub(crate) fn deliver(self: &Arc<Self>, routed: &RoutedStanza, to: &Jid) {
+        let _fence = self.peers.fence.hold();
+        // What only the sender's archive keeps does not wait for its recipient.
+        let saved = routed.recipients().zip(routed.saved);
+        let stanza = match (saved, &routed.recipient) {
+            (Some((owner, id)), Some(recipient)) if self.shows_id(owner.role.archived) => {
+                self.with_stanza_id(&routed.stanza, &recipient.jid, owner.account, id)
+            }
+            _ => routed.stanza.clone(),
+        };
+        let delivery = Delivery::saved(stanza, routed.time, saved.map(|(_, id)| id));
+        let delivery = Arc::new(delivery.traced(routed.span.context()));
+        // Nobody is online and left waiting (delivery: nobody-left-waiting).
+        let entries = match saved {
+            Some(_) => self.cluster.find_or_watch(&to.bare()),
+            None => self.cluster.find(&to.bare()),
+        };
+        let given = self.fill_mailboxes(&delivery, to, &entries);
+        if given.is_empty() && saved.is_none() {
+            self.bounce_untaken(routed);
+        } else {
+            let is_behind = given.is_empty() && first_willing(&entries).is_some();
+            self.finish_delivery(routed, &delivery, given, &entries);
+            if is_behind {
+                // All who are willing by the table are gone from this node.
+                self.send_backlog_of(&to.bare());
+            }
+        }
+    }
+
+    /// Delivers without a save to some of `entries`, which are the account's sessions as of now. Gives the
+    /// stanza back when nobody took it and it is of the kind that is queued: then it is to be saved now, and
+    /// the modules are called behind that.
+    pub(crate) fn deliver_unsaved(
+        self: &Arc<Self>,
+        routed: RoutedStanza,
+        to: &Jid,
+        entries: &[Entry],
+    ) -> Option<RoutedStanza> {
+        let delivery = routed.delivery();
+        let given = self.fill_mailboxes(&delivery, to, entries);
+        if !given.is_empty() && self.finish_delivery(&routed, &delivery, given, entries) {
+            return None;
+        }
+        if !routed.owners.is_empty() {
+            return Some(routed);
+        }
+        self.bounce_untaken(&routed);
+        None
+    }
+
+    /// Puts it into the mailboxes of this node; those of others are only named. A session that is gone by now is
+    /// passed over. What is saved waits for the next one that asks.
+    fn fill_mailboxes(&self, delivery: &Arc<Delivery>, to: &Jid, entries: &[Entry]) -> AllGiven {
+        let Targets::Sessions(targets) = targets(&delivery.stanza, to, entries) else {
+            return AllGiven::new();
+        };
+        let is_given = |entry: &&&Entry| match self.locate(entry.session) {
+            SessionLocation::Local(session) => {
+                !session.privacy_list_denies(&delivery.stanza) && session.put(delivery.clone()) == Put::Put
+            }
+            SessionLocation::Remote(_) => true,
+            SessionLocation::Gone => false,
+        };
+        targets.iter().filter(is_given).map(|entry| Given::of(entry)).collect()
+    }
+
+    /// Passes it on to other nodes and calls the modules. `entries` are the sessions of the address it went to.
+    /// False when nobody has it after all: no link took it.
+    fn finish_delivery(
+        self: &Arc<Self>,
+        routed: &RoutedStanza,
+        delivery: &Arc<Delivery>,
+        given: AllGiven,
+        entries: &[Entry],
+    ) -> bool {
+        let mut reached = AllGiven::new();
+        let sender = routed.sent_by();
+        let senders = self.sessions_of_sender(sender);
+        let mut delivered = Delivered {
+            sent: &routed.stanza,
+            saved: delivery.saved,
+            recipient: RecipientSide {
+                account: routed.recipient.as_ref().map(|recipient| &recipient.jid),
+                sessions: entries,
+                with_push: routed.recipient.as_deref().filter(|account| !account.push.is_empty()),
+                owner: routed.recipient.as_ref().map(|recipient| recipient.number),
+                shows_id: routed.recipients().is_some_and(|owner| self.shows_id(owner.role.archived)),
+            },
+            sender: SenderSide {
+                session: sender,
+                sessions: &senders,
+                in_archive: routed.in_senders_archive(),
+            },
+            original: Some(delivery),
+            given: &given,
+            ..Delivered::new(&delivery.stanza, delivery.time)
+        };
+        let unreached = self.send_to_peers(&delivered);
+        if !unreached.is_empty() {
+            reached.extend(given.iter().filter(|given| !unreached.contains(&given.session.node)).cloned());
+            delivered.given = &reached;
+            if reached.is_empty() && delivery.saved.is_none() {
+                return false;
+            }
+        }
+        self.acknowledge_if_remote(delivery, delivered.given.iter().map(|given| given.session));
+        self.modules().delivered.iter().for_each(|(_, hook)| hook.on_delivered(&delivered, self));
+        if delivered.given.is_empty() {
+            self.modules().offline.iter().for_each(|(_, hook)| hook.on_offline(delivery, self));
+        }
+        true
+    }
+
+    /// What is not saved, and is given to sessions of other nodes too, is theirs: what they take is not known here,
+    /// and a session that ends here without having taken it is nobody's loss.
+    pub(crate) fn acknowledge_if_remote(
+        &self,
+        delivery: &Delivery,
+        mut given: impl Iterator<Item = SessionId>,
+    ) {
+        if delivery.saved.is_none() && given.any(|session| session.node != self.node) {
+            delivery.acknowledge();
+        }
+    }
+
+    /// A message that no session here gets, since it left by a route, or was refused or dropped after it was sent: for those
+    /// who copy what is sent (delivery: saved-first, blocked-before-saving).
+    pub(crate) fn copy_undelivered(self: &Arc<Self>, routed: &RoutedStanza) {
+        if routed.stanza.kind == Kind::Message {
+            let sender = routed.sent_by();
+            self.call_delivered_hooks(Delivered {
+                sender: SenderSide {
+                    session: sender,
+                    sessions: &self.sessions_of_sender(sender),
+                    in_archive: routed.in_senders_archive(),
+                },
+                ..Delivered::new(&routed.stanza, routed.time)
+            });
+        }
+    }
+
+    /// The server's own error to the sender of a message, which is a message too.
+    pub(crate) fn copy_error(self: &Arc<Self>, session: &Arc<Session>, error: &Delivery) {
+        if error.stanza.kind == Kind::Message {
+            let account = session.jid.bare();
+            self.call_delivered_hooks(Delivered {
+                recipient: RecipientSide {
+                    account: Some(&account),
+                    sessions: &self.cluster.find(&account),
+                    ..RecipientSide::default()
+                },
+                given: &[Given { session: session.id, jid: session.jid.clone() }],
+                ..Delivered::new(&error.stanza, error.time)
+            });
+        }
+    }
+
+    /// Those of all nodes.
+    fn call_delivered_hooks(self: &Arc<Self>, delivered: Delivered<'_>) {
+        // Copies are nobody's loss: a link that does not take them need not be known.
+        self.send_to_peers(&delivered);
+        self.modules().delivered.iter().for_each(|(_, hook)| hook.on_delivered(&delivered, self));
+    }
+
+    /// All those of its account.
+    pub(crate) fn sessions_of_sender(&self, sender: Option<(SessionId, &Jid)>) -> AccountSessions {
+        sender.map_or_else(|| Arc::from([]), |(_, jid)| self.cluster.find(&jid.bare()))
+    }
+
+    /// An account with an archive gets ids of what is in it, one without of everything that is saved for
+    /// it (delivery: one-stanza-id).
+    pub(crate) fn shows_id(&self, archived: bool) -> bool {
+        archived || !self.modules().has_archives
+    }
+
+    /// The message with an account's own `<stanza-id/>`.
+    pub fn with_stanza_id(
+        &self,
+        stanza: &Stanza,
+        by: &BareJid,
+        owner: AccountNumber,
+        id: MessageId,
+    ) -> Stanza {
+        let mut stanza = stanza.clone();
+        stanza.payload.push_raw(&self.stanza_ids.element(by, owner, id));
+        stanza
+    }
+}

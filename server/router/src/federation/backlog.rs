@@ -1,0 +1,227 @@
+//! A route's stanzas in the store: read, confirmed, or bounced (delivery: confirmed-or-bounced).
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures_util::future::join_all;
+use meerkat_base::time::Millis;
+use meerkat_storage::{AccountNumber, MessageId, Owner, Saved, StoreError, Write};
+use xmpp_core::{BareJid, ErrorType, Jid, Kind, Stanza, StanzaError, Type, ns};
+
+use super::queue::{Queue, Reading};
+use super::{Destination, GUEST_PATIENCE, Route, Signal};
+use crate::backlog::add_delay;
+use crate::commit::Pending;
+use crate::hooks::{RoutedStanza, Sender};
+use crate::session::Delivery;
+use crate::{Router, until_handled};
+
+/// Stanzas read from the store at a time.
+const PAGE: usize = 128;
+/// The pause after a read that failed.
+const READ_AGAIN: Duration = Duration::from_secs(1);
+
+impl Router {
+    /// The number of an account of the server's own, which is made if it is not there.
+    pub async fn reserved_account(&self, jid: &BareJid) -> Result<AccountNumber, StoreError> {
+        let mut account = self.accounts.find(jid).get().await?;
+        if account.is_none() {
+            let create = Write::CreateAccount {
+                jid: jid.clone(),
+                secrets: Vec::new(),
+                time: self.now(),
+                roster_epoch: 0,
+            };
+            match Box::pin(self.change_reserved(jid, create)).await {
+                Ok(()) | Err(StoreError::Conflict(_)) => self.accounts.forget(jid),
+                Err(error) => return Err(error),
+            }
+            account = self.accounts.find(jid).get().await?;
+        }
+        let account = account.filter(|account| !account.banned);
+        account
+            .map(|account| account.number)
+            .ok_or_else(|| StoreError::Unavailable(format!("{jid} is being removed")))
+    }
+
+    pub(super) async fn change_reserved(&self, jid: &BareJid, write: Write) -> Result<(), StoreError> {
+        let change = self.accounts.begin(std::slice::from_ref(jid)).await;
+        let written = self.store.write(write).await;
+        change.end(&written, &[]).await;
+        written.map(drop)
+    }
+
+    /// `None`: nothing was ever saved for the route.
+    pub async fn account_of(&self, route: &Route) -> Result<Option<AccountNumber>, StoreError> {
+        if route.account.get().is_none()
+            && let Some(account) = self.store.account(&route.address.bare()).await?
+        {
+            let _ = route.account.set(account.number);
+        }
+        Ok(route.account.get().copied())
+    }
+
+    /// Gives a route that is behind its next page, if it has used up the last.
+    pub async fn fill_route(&self, route: &Route) {
+        let Some(reading) = route.queue(Queue::begin_read) else { return };
+        let page = match self.account_of(route).await {
+            Ok(Some(account)) => self.store.waiting(account, reading.after, PAGE).await,
+            other => other.map(|_| Vec::new()),
+        };
+        match page {
+            Ok(page) => {
+                let read = page
+                    .iter()
+                    .map(|saved| (saved.id, self.stored_delivery(route, &reading, saved)))
+                    .collect();
+                route.queue(|queue| queue.end_read(&reading, read, page.len() == PAGE));
+            }
+            Err(error) => {
+                tracing::debug!(route = %route.address, %error, "what waits could not be read");
+                route.queue(Queue::fail_read);
+                route.wake_stream();
+                tokio::time::sleep(READ_AGAIN).await;
+            }
+        }
+        route.wake_stream();
+    }
+
+    fn stored_delivery(&self, route: &Route, reading: &Reading, saved: &Saved) -> Option<Delivery> {
+        if reading.unconfirmed.contains(&saved.id) {
+            return None;
+        }
+        let mut stanza = read(saved)?;
+        // It may have been sent before: the note tells the other server to look.
+        let from = stanza.from.clone()?;
+        add_delay(&mut stanza, from.domain(), saved.time);
+        let trace = self.tracer.context(&stanza, saved.time);
+        let delivery = Delivery::saved(stanza, saved.time, Some(saved.id)).traced(trace);
+        let is_its_own = matches!(route.destination, Destination::Server(_))
+            || self.instance_for(&route.address, &delivery).as_ref() == Some(&route.address);
+        is_its_own.then_some(delivery)
+    }
+
+    /// The other end has the stanza, or its sender has been told.
+    pub fn confirm(&self, route: &Route, delivery: &Delivery) {
+        if let (Some(id), Some(account)) = (delivery.saved, route.account.get()) {
+            self.store.acknowledged(*account, id);
+            route.queue(|queue| queue.confirm(id));
+        }
+    }
+
+    /// The route's stream has ended without confirming these. Answers go again, since a second one does no harm; a request
+    /// might be carried out twice, and is bounced.
+    pub async fn detach_route(
+        self: &Arc<Self>,
+        route: &Route,
+        unconfirmed: Vec<Arc<Delivery>>,
+        error: &StanzaError,
+    ) {
+        let unsaved = unconfirmed.into_iter().filter(|delivery| delivery.saved.is_none() && !delivery.copy);
+        let (again, lost): (Vec<_>, Vec<_>) = unsaved.partition(|delivery| {
+            delivery.is_shared()
+                || delivery.stanza.kind == Kind::Presence
+                || matches!(delivery.stanza.type_, Type::Result | Type::Error)
+        });
+        route.detach(again);
+        // A component's room takes an error for its occupant's end.
+        let is_of_room =
+            |stanza: &Stanza| stanza.type_ == Type::Groupchat && stanza.to.as_ref().is_some_and(Jid::is_full);
+        for delivery in lost.iter().filter(|delivery| !is_of_room(&delivery.stanza)) {
+            self.bounce_unsaved(delivery, error).await;
+        }
+    }
+
+    /// Bounces the unsaved stanzas of a route, and those that come until it has a stream.
+    pub async fn refuse_unsaved(self: &Arc<Self>, route: &Route, error: &StanzaError) {
+        for delivery in route
+            .refuse_unsaved(error.clone(), self.now().saturating_sub(GUEST_PATIENCE.as_millis() as Millis))
+        {
+            if delivery.copy {
+                route.signal(Signal::Resync);
+            }
+            self.bounce_unsaved(&delivery, error).await;
+        }
+    }
+
+    /// Nobody is told of a broadcast or a chat state, and a saved stanza waits on.
+    pub(crate) async fn bounce_unsaved(self: &Arc<Self>, delivery: &Delivery, error: &StanzaError) {
+        if delivery.saved.is_none() && !delivery.copy && is_worth_an_error(&delivery.stanza) {
+            self.bounce(&delivery.stanza, error).await;
+        }
+    }
+
+    /// Bounces one stanza that the other end will never take.
+    pub async fn give_up(self: &Arc<Self>, route: &Route, delivery: &Delivery, error: &StanzaError) {
+        match delivery.saved {
+            Some(_) if self.bounce_saved(&delivery.stanza, error).await => self.confirm(route, delivery),
+            Some(id) => route.queue(|queue| queue.confirm(id)),
+            None => self.bounce_unsaved(delivery, error).await,
+        }
+    }
+
+    /// Bounces the saved stanzas of an account that came until then. Gives the last of them, and the time of the oldest
+    /// that is left. Each is taken after its error is saved: a crash may repeat the error, and never loses it.
+    pub async fn expire(
+        self: &Arc<Self>,
+        account: AccountNumber,
+        until: Millis,
+        error: &StanzaError,
+    ) -> Result<(MessageId, Option<Millis>), StoreError> {
+        // Mostly the oldest is not due.
+        let (mut last, mut limit) = (MessageId(0), 1);
+        loop {
+            let page = self.store.waiting(account, last, std::mem::replace(&mut limit, PAGE)).await?;
+            let due = page.iter().take_while(|saved| saved.time <= until);
+            let told = join_all(due.map(async |saved| match read(saved) {
+                Some(stanza) => self.bounce_saved(&stanza, error).await,
+                None => true,
+            }));
+            let told = told.await.into_iter().take_while(|is_told| *is_told).count();
+            for saved in &page[..told] {
+                self.store.acknowledged(account, saved.id);
+                last = saved.id;
+            }
+            if page.is_empty() || told < page.len() {
+                return Ok((last, page.get(told).map(|oldest| oldest.time)));
+            }
+        }
+    }
+
+    /// The error waits for its recipient, who may have written yesterday. False: it could not be saved.
+    async fn bounce_saved(self: &Arc<Self>, stanza: &Stanza, error: &StanzaError) -> bool {
+        let (Some(reply), Some(sender)) = (stanza.error_reply(error), &stanza.from) else { return true };
+        let Ok(account) = self.accounts.find(&sender.bare()).get().await else { return false };
+        self.metrics.remote.bounced.add(1);
+        let Some(account) = account.filter(|_| stanza.kind == Kind::Message) else {
+            self.bounce(stanza, error).await;
+            return true;
+        };
+        self.metrics.stanza_error(error.condition);
+        let saved = until_handled(|watcher: Sender| {
+            let mut routed = RoutedStanza::new(reply, watcher, self.now());
+            routed.owners.push(Owner::queued(account.number));
+            routed.recipient = Some(account);
+            self.commit(Pending::new(routed, sender.clone()))
+        });
+        !saved.await.is_err_and(|refusal| refusal.type_ == ErrorType::Wait)
+    }
+}
+
+fn is_worth_an_error(stanza: &Stanza) -> bool {
+    match (stanza.kind, stanza.type_) {
+        (_, Type::Headline | Type::Unavailable | Type::Probe) => false,
+        (Kind::Message, _) => stanza.payload.children().any(|child| {
+            !matches!(child.ns, ns::CHAT_STATES | ns::HINTS | ns::STANZA_ID)
+                && !child.is("thread", ns::CLIENT)
+        }),
+        _ => true,
+    }
+}
+
+fn read(saved: &Saved) -> Option<Stanza> {
+    let stanza = Stanza::read(&saved.stanza);
+    stanza
+        .inspect_err(|error| tracing::error!(id = saved.id.0, ?error, "a saved message cannot be read"))
+        .ok()
+}

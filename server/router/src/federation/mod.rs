@@ -1,0 +1,270 @@
+//! Routes: the ways to other servers and to components (docs/development/design/routes.md).
+//!
+//! A route is an account, which owns the stanzas that wait, and a claim in the session table, by which one node sends
+//! them. This file finds that node. Sockets are those of `s2s` and `component`.
+
+mod backlog;
+pub mod destination;
+mod inbound;
+pub mod outbound;
+mod queue;
+mod recent;
+mod route;
+mod sweep;
+
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, OnceLock};
+use std::time::Duration;
+
+use ahash::HashMap;
+use arc_swap::ArcSwap;
+use cluster::{NodeId, Presence, SessionId};
+use futures_util::FutureExt;
+use meerkat_config::Config;
+use parking_lot::{Mutex, RwLock};
+use tokio::sync::{Notify, mpsc};
+use xmpp_core::s2s::Pair;
+use xmpp_core::{Jid, StanzaError};
+
+use crate::peers::PeerMessage;
+use crate::quota::OfflineQuota;
+use crate::session::Delivery;
+use crate::{Router, wait};
+pub use destination::Destination;
+use destination::choose_instance;
+pub use destination::route_address;
+pub use inbound::{Receipt, RemoteInbound};
+use outbound::NewDomains;
+pub use queue::Size;
+pub use recent::{RecentMessages, fingerprint};
+use route::Refused;
+pub use route::{Route, Signal};
+
+/// The cluster's version from which on there are routes.
+pub const WIRE_VERSION: u8 = 3;
+/// An occupant of our rooms stays in, and its stanzas wait, while its server is away for so long.
+pub const GUEST_PATIENCE: Duration = Duration::from_secs(300);
+/// Routes of one node.
+const ROUTES: usize = 65_536;
+/// Confirmations may take so long to reach a store that the route's next node reads.
+const ACKS_WRITTEN: Duration = Duration::from_secs(2);
+
+#[derive(Default)]
+pub struct Routes {
+    pub config: ArcSwap<Config>,
+    pub by_address: RwLock<HashMap<Jid, Arc<Route>>>,
+    /// Takes each new route to another server, to give it a task. Absent: federation is off.
+    opener: OnceLock<mpsc::Sender<Arc<Route>>>,
+    /// The node drains, and opens no route.
+    is_closed: AtomicBool,
+    /// A node is gone, and with it what it was about to hand on.
+    sweep_now: Notify,
+    pub(crate) quota: Arc<OfflineQuota>,
+    pub(crate) new_domains: NewDomains,
+    /// The last refusal by policy that was logged, so that a sender who insists adds no lines.
+    pub(crate) last_refusal: Mutex<Option<String>>,
+}
+
+/// A change of a route that the modules of every node hear of.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum RouteEvent {
+    Opened = 0,
+    /// Open after a time in which presence was lost.
+    Reopened = 1,
+    /// Away for so long that nobody there is to be taken for available.
+    Lost = 2,
+}
+
+impl Routes {
+    /// Switches federation on. Each route that comes out is to be claimed, served and ended.
+    pub fn federate(&self) -> mpsc::Receiver<Arc<Route>> {
+        let (opener, opened) = mpsc::channel(ROUTES);
+        let _ = self.opener.set(opener);
+        opened
+    }
+
+    pub fn is_federated(&self) -> bool {
+        self.opener.get().is_some()
+    }
+
+    pub fn find(&self, address: &Jid) -> Option<Arc<Route>> {
+        self.by_address.read().get(address).cloned()
+    }
+
+    pub fn all(&self) -> Vec<Arc<Route>> {
+        self.by_address.read().values().cloned().collect()
+    }
+
+    /// Tells all routes of this node to end, and opens no other.
+    pub fn close(&self) {
+        self.is_closed.store(true, Ordering::SeqCst);
+        self.all().iter().for_each(|route| route.signal(Signal::End));
+    }
+
+    /// The route of one connection of a component.
+    pub fn add_instance(&self, address: Jid, session: SessionId) -> Option<Arc<Route>> {
+        let mut all = self.by_address.write();
+        let route = Route::new(address, session, &self.config.load().s2s)?;
+        (!self.is_closed.load(Ordering::SeqCst))
+            .then(|| all.entry(route.address.clone()).or_insert(route).clone())
+    }
+}
+
+impl Router {
+    /// Brings a stanza to the route of this address, on whatever node. A bare address is a component's.
+    pub(crate) fn dispatch(&self, address: &Jid, delivery: &Arc<Delivery>) -> Result<(), StanzaError> {
+        let chosen;
+        let address = match address.is_full() {
+            true => address,
+            false => {
+                chosen = self.instance_for(address, delivery).ok_or_else(component_away)?;
+                &chosen
+            }
+        };
+        if let Some(put) = self.routes.find(address).and_then(|route| self.put_into(&route, delivery)) {
+            return put;
+        }
+        let node = self.node_of_route(address);
+        let is_taken = match node == self.node {
+            true => match self.open_route(address).and_then(|route| self.put_into(&route, delivery)) {
+                Some(put) => return put,
+                None => false,
+            },
+            false => self.send_or_queue(
+                node,
+                &PeerMessage::Routed { address: address.clone(), delivery: delivery.clone() },
+            ),
+        };
+        if is_taken { Ok(()) } else { Err(wait().with_text("no node of this server can send it now")) }
+    }
+
+    /// A stanza that another node, or a route that ended, hands on. Where a table is behind, the claim will tell.
+    pub(crate) fn receive_routed(&self, address: &Jid, delivery: &Arc<Delivery>) -> Result<(), StanzaError> {
+        let route = self.routes.find(address).or_else(|| self.open_route(address));
+        route.and_then(|route| self.put_into(&route, delivery)).unwrap_or_else(|| self.send_remote(delivery))
+    }
+
+    /// `None`: the route has ended.
+    fn put_into(&self, route: &Route, delivery: &Arc<Delivery>) -> Option<Result<(), StanzaError>> {
+        Some(match route.put(delivery) {
+            Ok(()) => Ok(()),
+            Err(Refused::Gone) => return None,
+            Err(Refused::Away(error)) => Err(error),
+            Err(Refused::Full(bound)) => {
+                self.metrics.refused(bound);
+                Err(wait().with_text("too many stanzas wait for that domain"))
+            }
+        })
+    }
+
+    fn instance_for(&self, account: &Jid, delivery: &Delivery) -> Option<Jid> {
+        let several = self.routes.config.load().component(delivery.stanza.to.as_ref()?.domain())?.several;
+        let instances = self.cluster.find(&account.bare());
+        choose_instance(&instances, several, &delivery.stanza, delivery.time).map(|entry| entry.jid.clone())
+    }
+
+    /// The node that has a route, or else the one that is to open it: one node has all routes to one domain.
+    fn node_of_route(&self, address: &Jid) -> NodeId {
+        match self.cluster.find(&address.bare()).iter().find(|entry| entry.jid == *address) {
+            Some(entry) => entry.session.node,
+            None => match Destination::of(address) {
+                Some(Destination::Server(pair)) => self.cluster.owner_node(&pair.theirs.bare()),
+                _ => self.node,
+            },
+        }
+    }
+
+    /// The route to another server on this node, which is begun if it is not there.
+    pub fn open_route(&self, address: &Jid) -> Option<Arc<Route>> {
+        let routes = &self.routes;
+        let mut all = routes.by_address.write();
+        if let Some(route) = all.get(address) {
+            return Some(route.clone());
+        }
+        if all.len() >= ROUTES || routes.is_closed.load(Ordering::SeqCst) {
+            return None;
+        }
+        let route = Route::new(address.clone(), self.cluster.next_session(), &routes.config.load().s2s);
+        let route = route.filter(|route| matches!(route.destination, Destination::Server(_)))?;
+        route.queue(queue::Queue::reread);
+        routes.opener.get()?.try_send(route.clone()).ok()?;
+        all.insert(address.clone(), route.clone());
+        Some(route)
+    }
+
+    pub fn signal_pair(&self, pair: &Pair, signal: Signal) {
+        if let Some(address) = route_address(pair.ours.as_str(), pair.theirs.as_str()) {
+            self.signal_route(&address, signal);
+        }
+    }
+
+    pub(crate) fn signal_route(&self, address: &Jid, signal: Signal) {
+        match self.node_of_route(address) {
+            node if node == self.node => self.receive_signal(address, signal),
+            node => {
+                _ = self.send_or_queue(node, &PeerMessage::RouteSignal { address: address.clone(), signal })
+            }
+        }
+    }
+
+    pub(crate) fn receive_signal(&self, address: &Jid, signal: Signal) {
+        let opens = matches!(signal, Signal::Recheck | Signal::Resync);
+        let route = if opens { self.open_route(address) } else { self.routes.find(address) };
+        route.iter().for_each(|route| route.signal(signal));
+    }
+
+    /// Tells all nodes whether stanzas leave as they come. Where they do not, each new message is counted first.
+    pub fn set_flowing(&self, route: &Route, is_flowing: bool) {
+        let presence = if is_flowing { Presence::Willing } else { Presence::Present };
+        // The command outlives its caller, and a route is not to stand still without a majority.
+        let _ = self.cluster.presence(&route.address, route.session, presence).now_or_never();
+    }
+
+    pub fn announce_route(self: &Arc<Self>, route: &Route, event: RouteEvent) {
+        let message = PeerMessage::RouteEvent { address: route.address.clone(), event };
+        for node in self.cluster.nodes().iter().filter(|node| **node != self.node) {
+            self.send_or_queue(*node, &message);
+        }
+        self.receive_route_event(&route.address, event);
+    }
+
+    pub(crate) fn receive_route_event(self: &Arc<Self>, address: &Jid, event: RouteEvent) {
+        if let Some(destination) = Destination::of(address) {
+            self.modules().remote.iter().for_each(|(_, hook)| hook.on_route(&destination, event, self));
+        }
+    }
+
+    /// Gives the claim up, and hands on whatever came until then.
+    pub async fn end_route(self: &Arc<Self>, route: &Route) {
+        let written = async {
+            while route.account.get().is_some_and(|account| !self.store.unwritten_acks(*account).is_empty()) {
+                tokio::time::sleep(Duration::from_millis(20)).await;
+            }
+        };
+        let _ = tokio::time::timeout(ACKS_WRITTEN, written).await;
+        // Without a majority the command is applied later.
+        let _ = self.cluster.close(&route.address, route.session).await;
+        let left = {
+            let mut all = self.routes.by_address.write();
+            all.remove(&route.address);
+            route.end()
+        };
+        if let Destination::Component(_) = route.destination {
+            let others = self.cluster.find(&route.address.bare());
+            others.iter().for_each(|other| self.signal_route(&other.jid, Signal::Recheck));
+        }
+        for signal in [Signal::Recheck, Signal::Resync].into_iter().filter(|signal| route.has_signal(*signal))
+        {
+            self.signal_route(&route.address, signal);
+        }
+        for delivery in left {
+            if let Err(error) = self.send_remote(&delivery) {
+                self.bounce_unsaved(&delivery, &error).await;
+            }
+        }
+    }
+}
+
+pub fn component_away() -> StanzaError {
+    StanzaError::service_unavailable().with_text("the component is not connected")
+}

@@ -1,0 +1,241 @@
+//! Stanzas to and from other servers and components: whether they may go, and whether they are saved first
+//! (delivery: confirmed-or-bounced). `routes` brings them to their stream.
+
+use std::num::NonZeroUsize;
+use std::sync::Arc;
+
+use ahash::HashSet;
+use cluster::Presence;
+use lru::LruCache;
+use meerkat_base::time::Millis;
+use meerkat_config::Policy;
+use meerkat_storage::AccountNumber;
+use meerkat_telemetry::limit::Bound;
+use parking_lot::Mutex;
+use xmpp_core::{Condition, ErrorType, Jid, Kind, Stanza, StanzaError, Type};
+
+use super::destination::{component_account, route_address};
+use super::{Receipt, WIRE_VERSION, component_away};
+use crate::commit::Pending;
+use crate::hooks::{RoutedStanza, Sender, Verdict};
+use crate::session::{Delivery, Session};
+use crate::storable::is_queued;
+use crate::{Handled, Router, is_in_doubt, until_handled, wait};
+
+const HOUR: Millis = 3_600_000;
+/// Accounts whose new domains are counted at one time.
+const COUNTED_ACCOUNTS: NonZeroUsize = NonZeroUsize::new(4_096).unwrap();
+
+/// For each account the beginning of its hour, and the hashes of the routes that it had opened since.
+pub struct NewDomains(Mutex<LruCache<AccountNumber, (Millis, HashSet<u64>)>>);
+
+impl Default for NewDomains {
+    fn default() -> NewDomains {
+        NewDomains(Mutex::new(LruCache::new(COUNTED_ACCOUNTS)))
+    }
+}
+
+impl Router {
+    /// Does this server speak for the domain: a served one, a service's or a component's?
+    pub fn is_ours(&self, domain: &str) -> bool {
+        self.is_served(domain) || self.is_component(domain) || self.service(domain).is_some()
+    }
+
+    pub fn is_component(&self, domain: &str) -> bool {
+        self.routes.config.load().component(domain).is_some() && !self.is_served(domain)
+    }
+
+    /// The address of the route from one domain to another that is not served, or why there is none.
+    pub fn find_route(&self, from: &str, to: &str) -> Result<Jid, StanzaError> {
+        let config = self.routes.config.load();
+        let not_found = |why: &str| {
+            StanzaError::remote_server_not_found().with_text(format!("{to} cannot be reached: {why}"))
+        };
+        if let Some(component) = config.component(to) {
+            return component_account(&component.name).map(Jid::from).ok_or_else(component_away);
+        }
+        if !self.routes.is_federated() {
+            return Err(not_found("this server talks to no other"));
+        }
+        if config.s2s.policy(to) == Policy::Refuse {
+            return Err(refused_by_policy(to));
+        }
+        if self.cluster.version() < WIRE_VERSION {
+            return Err(not_found("this server talks to others once its upgrade is finished"));
+        }
+        // Nothing is relayed, and DNS is not asked for a name of this server.
+        if !self.is_ours(from) || self.service(to).is_some() || self.domains.load().is_disabled(to) {
+            return Err(not_found("the domain is not in service"));
+        }
+        if from == "localhost" && !config.s2s.private_addresses && config.s2s.addresses(to).is_none() {
+            return Err(not_found("no other server can answer to localhost"));
+        }
+        route_address(from, to).ok_or_else(|| not_found("there is no such domain"))
+    }
+
+    /// A stanza of a server or a component, whose stream has checked its addresses.
+    pub(crate) async fn submit_remote(self: &Arc<Self>, stanza: Stanza, receipt: Receipt) {
+        // An answer that passes from a component to another server has an id of that server's.
+        let is_for_us = || stanza.to.as_ref().is_some_and(|to| self.is_ours(to.domain()));
+        if !(stanza.kind == Kind::Iq && is_for_us() && self.take_answer(&stanza)) {
+            self.receive(self.begin(stanza, Sender::Remote(receipt))).await;
+        }
+    }
+
+    /// A stanza for a domain that is neither served nor a service's.
+    pub(crate) async fn to_remote(self: &Arc<Self>, mut routed: RoutedStanza, to: Jid) -> Handled {
+        let address = match self.admit_to_route(&mut routed, &to).await {
+            Ok(address) => address,
+            Err(error) => {
+                if let (Condition::PolicyViolation, Some(sentence)) = (error.condition, &error.text)
+                    && self.routes.last_refusal.lock().replace(sentence.clone()).as_ref() != Some(sentence)
+                {
+                    tracing::info!("{sentence}");
+                }
+                return self.archive_for_sender(routed, Verdict::Refuse(error)).await;
+            }
+        };
+        if !routed.owners.is_empty() || !routed.is_in_order() {
+            return self.commit(Pending::for_route(routed, address)).await;
+        }
+        self.deliver_to_route(&routed, &address);
+        Handled::Now
+    }
+
+    /// Checks policy and bounds, and names the route as the owner of a stanza that may wait.
+    async fn admit_to_route(&self, routed: &mut RoutedStanza, to: &Jid) -> Result<Jid, StanzaError> {
+        let address = self.find_route(routed.stanza.from.as_ref().map_or("", Jid::domain), to.domain())?;
+        let account = address.bare();
+        let claims = self.cluster.find(&account);
+        if claims.is_empty() {
+            match self.routes.config.load().component(to.domain()) {
+                Some(component) if component.wait_seconds == 0 => return Err(component_away()),
+                Some(_) => {}
+                None => self.count_new_domain(routed, &address)?,
+            }
+        }
+        if !may_wait(&routed.stanza) {
+            return Ok(address);
+        }
+        let owner = self.reserved_account(&account).await.map_err(|_| wait())?;
+        if claims.is_empty() || claims.iter().any(|claim| claim.presence != Presence::Willing) {
+            let limit = self.routes.config.load().s2s.waiting_messages.into();
+            let slot = self.routes.quota.take(owner, limit, || self.store.count_waiting(owner)).await;
+            let Some(slot) = slot.map_err(|_| wait())? else {
+                self.metrics.refused(Bound::WaitingMessages);
+                return Err(wait().with_text(format!("{limit} messages wait for {} already", to.domain())));
+            };
+            routed.reservation = Some(Box::new(slot));
+        }
+        routed.owner(owner).role.waits = true;
+        Ok(address)
+    }
+
+    /// Each new domain costs questions to DNS, connections and an account.
+    pub fn count_new_domain(&self, routed: &RoutedStanza, address: &Jid) -> Result<(), StanzaError> {
+        let limit = self.routes.config.load().s2s.new_domains_per_hour.at_most();
+        let (Some(sender), Some(limit)) = (&routed.sender_account, limit) else { return Ok(()) };
+        let mut accounts = self.routes.new_domains.0.lock();
+        let (since, routes) = accounts.get_or_insert_mut(sender.number, || (routed.time, HashSet::default()));
+        if *since + HOUR <= routed.time {
+            (*since, *routes) = (routed.time, HashSet::default());
+        }
+        let route = routes.hasher().hash_one(address);
+        if routes.len() as u64 >= limit && !routes.contains(&route) {
+            self.metrics.refused(Bound::NewDomainsPerHour);
+            return Err(wait().with_text(format!("an account may write to {limit} new domains in an hour")));
+        }
+        routes.insert(route);
+        Ok(())
+    }
+
+    /// Behind the save, or in the turn of what needed none.
+    pub(crate) fn deliver_to_route(self: &Arc<Self>, routed: &RoutedStanza, address: &Jid) {
+        let saved = routed.saved.filter(|_| routed.owners.iter().any(|owner| owner.role.waits));
+        let delivery =
+            Delivery::saved(routed.stanza.clone(), routed.time, saved).traced(routed.span.context());
+        match self.dispatch(address, &Arc::new(delivery)) {
+            Err(error) if saved.is_none() => _ = self.apply_verdict(routed, Verdict::Refuse(error)),
+            // A saved one that no node took is found by the sweep.
+            _ => self.copy_undelivered(routed),
+        }
+    }
+
+    /// Puts a stanza into its route as it is: without hooks, and without a save.
+    pub fn send_remote(&self, delivery: &Arc<Delivery>) -> Result<(), StanzaError> {
+        let [from, to] =
+            [&delivery.stanza.from, &delivery.stanza.to].map(|jid| jid.as_ref().map_or("", Jid::domain));
+        self.dispatch(&self.find_route(from, to)?, delivery)
+    }
+
+    /// Is there a route that has no stream, or is far behind?
+    pub fn is_route_stalled(&self, from: &str, to: &str) -> bool {
+        self.find_route(from, to).is_ok_and(|address| {
+            self.cluster.find(&address.bare()).iter().any(|claim| claim.presence != Presence::Willing)
+        })
+    }
+
+    /// Sends a broadcast, a probe or a push. Nobody is told where it does not arrive.
+    pub fn notify_remote(&self, stanza: Stanza) {
+        let _ = self.send_remote(&Arc::new(Delivery::copy(stanza, self.now(), None)));
+    }
+
+    /// Sends a subscription's presence, and returns when it is saved.
+    pub(crate) async fn send_subscription(self: &Arc<Self>, stanza: Stanza, to: Jid) {
+        let sent = until_handled(|watcher| self.to_remote(self.begin(stanza.clone(), watcher), to)).await;
+        if let (Err(error), Type::Subscribe) = (sent, stanza.type_)
+            && !is_in_doubt(&error)
+        {
+            // An error takes no account's lock, of which the caller has one.
+            self.bounce(&stanza, &error).await;
+        }
+    }
+
+    /// The server's answer to a remote sender. Of a component's connections the one that asked gets it.
+    pub fn answer_remote(&self, instance: Option<&Jid>, answer: Stanza) {
+        // The answer to a server's ping is not worth a ping in turn, which would have no end.
+        let copy = answer.kind == Kind::Iq && answer.to.as_ref().is_some_and(Jid::is_domain);
+        let mut answer = Delivery::new(answer, self.now());
+        answer.copy = copy;
+        let _ = match instance {
+            Some(instance) => self.dispatch(instance, &Arc::new(answer)),
+            None => self.send_remote(&Arc::new(answer)),
+        };
+    }
+
+    /// Tells a remote sender of an error, unless its stanza can wait for the store.
+    pub(crate) fn refuse_remote(&self, receipt: &Receipt, stanza: &Stanza, error: &StanzaError) {
+        if *error == wait() && receipt.defer(stanza) {
+            return;
+        }
+        receipt.set_refused();
+        if let Some(reply) = stanza.error_reply(error) {
+            self.metrics.stanza_error(error.condition);
+            self.answer_remote(receipt.inbound.instance.as_ref(), reply);
+        }
+    }
+
+    pub(crate) fn is_from_remote(&self, stanza: &Stanza) -> bool {
+        stanza.from.as_ref().is_some_and(|from| !self.is_served(from.domain()))
+    }
+
+    /// A session is given presence that did not come by a broadcast of this server, from a sender on that node.
+    pub(crate) fn record_presence(&self, session: &Session, stanza: &Stanza, node: cluster::NodeId) {
+        if self.is_from_remote(stanza) {
+            self.modules().remote.iter().for_each(|(_, hook)| hook.on_presence(session, stanza, self));
+        } else if node != self.node || !self.is_alone() {
+            // Should the session move, its next node is to know.
+            self.peers.presence.record_directed(session, stanza, node);
+        }
+    }
+}
+
+pub fn refused_by_policy(domain: &str) -> StanzaError {
+    let text = format!("{domain} cannot be reached: it is refused by this server's policy");
+    StanzaError::policy_violation().with_type(ErrorType::Cancel).with_text(text)
+}
+
+fn may_wait(stanza: &Stanza) -> bool {
+    is_queued(stanza)
+        || matches!(stanza.type_, Type::Subscribe | Type::Subscribed | Type::Unsubscribe | Type::Unsubscribed)
+}

@@ -1,0 +1,102 @@
+//! The round through the accounts of all routes: it finds the stanzas that no node was handed, as after a start or a
+//! node's death, and removes accounts that nobody uses.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use cluster::{LostSession, RESERVED_DOMAIN, SessionId};
+use meerkat_base::time::{DAY, Millis};
+use meerkat_storage::{Account, AccountPager, MessageId, StoreError, Write};
+use xmpp_core::StanzaError;
+
+use super::{Destination, Signal};
+use crate::Router;
+
+const EVERY: Duration = Duration::from_secs(60);
+const AFTER_ERROR: Duration = Duration::from_secs(2);
+/// The account of a route that was not reached for so long is removed.
+const UNUSED: Millis = 30 * DAY;
+/// A save for an account that was found before its ban has ended by then: nodes remember an account for a minute.
+const LAST_SAVES: Millis = 90_000;
+
+impl Router {
+    /// Sweeps for as long as it is polled.
+    pub async fn sweep_routes(self: Arc<Self>) {
+        loop {
+            let swept =
+                self.sweep().await.inspect_err(|error| tracing::debug!(%error, "the routes were not swept"));
+            let pause = if swept.is_ok() { EVERY } else { AFTER_ERROR };
+            let _ = tokio::time::timeout(pause, self.routes.sweep_now.notified()).await;
+        }
+    }
+
+    /// The routes of a node that is gone go on at their next owner nodes.
+    pub(crate) fn take_over_routes(&self, gone: &[LostSession]) {
+        for address in
+            gone.iter().map(|gone| &gone.entry.jid).filter(|address| self.node_of_route(address) == self.node)
+        {
+            self.receive_signal(address, Signal::Resync);
+        }
+        self.routes.sweep_now.notify_one();
+    }
+
+    /// Another node has claimed a route while this one was cut off.
+    pub(crate) fn lose_route(&self, session: SessionId) {
+        self.routes
+            .all()
+            .iter()
+            .filter(|route| route.session == session)
+            .for_each(|route| route.signal(Signal::End));
+    }
+
+    async fn sweep(self: &Arc<Self>) -> Result<(), StoreError> {
+        let mut accounts = AccountPager::of(&*self.store, RESERVED_DOMAIN);
+        while let Some(account) = accounts.next().await? {
+            let Some(destination) = Destination::of(&account.jid.jid()) else { continue };
+            let (far_end, can_be_sent) = match &destination {
+                Destination::Server(pair) => {
+                    (&pair.theirs, self.routes.is_federated() && self.is_ours(pair.ours.as_str()))
+                }
+                Destination::Component(name) => (name, self.is_component(name.as_str())),
+            };
+            if self.cluster.owner_node(&far_end.bare()) != self.node {
+                continue;
+            }
+            let has_waiting = !self.store.waiting(account.number, MessageId(0), 1).await?.is_empty();
+            let claims = self.cluster.find(&account.jid);
+            self.retire(&account, has_waiting || !claims.is_empty()).await?;
+            match destination {
+                _ if !has_waiting => {}
+                _ if !can_be_sent => {
+                    let wait = u64::from(self.routes.config.load().s2s.wait_hours) * 3_600_000;
+                    let error =
+                        StanzaError::remote_server_not_found().with_text("this server no longer sends there");
+                    self.expire(account.number, self.now().saturating_sub(wait), &error).await?;
+                }
+                Destination::Server(pair) => self.signal_pair(&pair, Signal::Recheck),
+                Destination::Component(_) => {
+                    claims.iter().for_each(|claim| self.signal_route(&claim.jid, Signal::Recheck))
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Removes an unused account in two rounds, so that no message is saved for an account that goes. The first bans it,
+    /// with the time as the reason; a sender is told to `wait` until the second.
+    async fn retire(&self, account: &Account, is_used: bool) -> Result<(), StoreError> {
+        let (jid, now) = (account.jid.clone(), self.now());
+        let write = match account.banned.as_ref().and_then(|since| since.parse::<Millis>().ok()) {
+            Some(_) if is_used => Write::SetBan { jid, reason: None },
+            Some(since) if since + LAST_SAVES <= now => Write::RemoveAccount { jid },
+            None if !is_used && account.created + UNUSED <= now => {
+                match self.store.last_logout(account.number).await? {
+                    Some((reached, _)) if reached + UNUSED > now => return Ok(()),
+                    _ => Write::SetBan { jid, reason: Some(now.to_string()) },
+                }
+            }
+            _ => return Ok(()),
+        };
+        self.change_reserved(&account.jid, write).await
+    }
+}

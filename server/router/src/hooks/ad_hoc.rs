@@ -1,0 +1,122 @@
+//! Ad-hoc commands (XEP-0050) of one form each, for the domain and its services. Nothing is remembered between a form and
+//! its answer, so that any node takes that.
+
+use std::sync::Arc;
+
+use meerkat_base::future::Fut;
+use meerkat_base::time::Millis;
+use meerkat_storage::{AccountNumber, MessageId};
+use xmpp_core::forms::Submitted;
+use xmpp_core::{Element, StanzaError, ns};
+
+use crate::Router;
+use crate::hooks::registry::{Identity, info};
+use crate::hooks::{Iq, IqResult};
+
+/// A form may be answered for so long.
+const SESSION: Millis = 600_000;
+
+/// Notes and a form of results.
+pub type Completed = Result<Vec<Element>, StanzaError>;
+
+pub struct Offered {
+    pub node: &'static str,
+    pub name: &'static str,
+    /// Else the asker is not shown it.
+    pub is_allowed: bool,
+}
+
+pub trait Commands: Send + Sync {
+    fn offered(&self, iq: &Iq<'_>) -> Vec<Offered>;
+
+    /// `None`: the command asks nothing.
+    fn form(&self, node: &str) -> Option<Element>;
+
+    fn execute<'a>(
+        &'a self,
+        node: &'a str,
+        form: Submitted<'a>,
+        iq: &'a Iq<'a>,
+        router: &'a Arc<Router>,
+    ) -> Fut<'a, Completed>;
+}
+
+/// Sections 2.2 and 2.3. `None`: the query's node is not about commands.
+pub fn disco(all: &[&dyn Commands], iq: &Iq<'_>) -> Option<Element> {
+    let node = iq.query.attribute("node").filter(|_| !iq.is_set)?;
+    let mut allowed =
+        all.iter().flat_map(|commands| commands.offered(iq)).filter(|command| command.is_allowed);
+    let (type_, name) = match node {
+        ns::COMMANDS => ("command-list", "Commands"),
+        _ => ("command-node", allowed.find(|command| command.node == node)?.name),
+    };
+    let item = |command: Offered| {
+        Element::new("item", ns::DISCO_ITEMS)
+            .attr("jid", iq.to())
+            .attr("node", command.node)
+            .attr("name", command.name)
+    };
+    let answer = match iq.query.ns() {
+        ns::DISCO_INFO => info(
+            &[Identity { category: "automation", type_, name: Some(name) }],
+            &[ns::COMMANDS, ns::DATA_FORMS],
+        ),
+        _ => Element::new("query", ns::DISCO_ITEMS)
+            .children(allowed.filter(|_| node == ns::COMMANDS).map(item)),
+    };
+    Some(answer.attr("node", node))
+}
+
+/// Section 2.4. A client that knows the form may send it with its first request.
+pub async fn execute(all: &[&dyn Commands], iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
+    let node = iq.query.attribute("node").filter(|_| iq.is_set).ok_or_else(StanzaError::bad_request)?;
+    let found = all.iter().find_map(|commands| {
+        Some((commands, commands.offered(iq).into_iter().find(|known| known.node == node)?))
+    });
+    let (commands, offered) = found.ok_or_else(StanzaError::item_not_found)?;
+    if !offered.is_allowed {
+        return Err(StanzaError::forbidden());
+    }
+    let answer = Element::new("command", ns::COMMANDS)
+        .attr("node", node)
+        .attr("sessionid", session_id(node, iq, router)?);
+    let submitted = Submitted::within(&iq.query);
+    match iq.query.attribute("action") {
+        action if action == Some("cancel") || submitted.is_some_and(Submitted::is_cancelled) => {
+            return Ok(Some(answer.attr("status", "canceled")));
+        }
+        None | Some("execute" | "complete" | "next") => {}
+        Some("prev") => return Err(specific(StanzaError::bad_request(), "bad-action")),
+        Some(_) => return Err(specific(StanzaError::bad_request(), "malformed-action")),
+    }
+    if submitted.is_none()
+        && let Some(form) = commands.form(node)
+    {
+        let actions = Element::new("actions", ns::COMMANDS)
+            .attr("execute", "complete")
+            .child(Element::new("complete", ns::COMMANDS));
+        return Ok(Some(answer.attr("status", "executing").child(actions).child(form)));
+    }
+    let form = submitted.unwrap_or(Submitted(&iq.query)).normalized()?;
+    let results = commands.execute(node, Submitted(&form), iq, router).await?;
+    Ok(Some(answer.attr("status", "completed").children(results)))
+}
+
+/// Its time, sealed for the asker and the command as a stanza id is for an account.
+fn session_id(node: &str, iq: &Iq<'_>, router: &Router) -> Result<String, StanzaError> {
+    let whose = AccountNumber(cluster::rendezvous(&format!("{} {node}", iq.from), 0) | 1 << 63);
+    let Some(given) = iq.query.attribute("sessionid") else {
+        return Ok(router.stanza_ids.encode(whose, MessageId(router.now())));
+    };
+    match router.stanza_ids.decode(whose, given) {
+        None => Err(specific(StanzaError::bad_request(), "bad-sessionid")),
+        Some(MessageId(begun)) if router.now().saturating_sub(begun) > SESSION => {
+            Err(specific(StanzaError::not_allowed(), "session-expired"))
+        }
+        Some(_) => Ok(given.to_owned()),
+    }
+}
+
+fn specific(error: StanzaError, condition: &str) -> StanzaError {
+    error.with_extra(Element::new(condition, ns::COMMANDS))
+}

@@ -1,0 +1,166 @@
+//! IQs after the *received* hooks: answered for the server or an account, or passed to a session (RFC 6120 section
+//! 8.2.3, RFC 6121 section 8.5).
+
+use std::sync::Arc;
+
+use cluster::SessionId;
+use meerkat_base::future::Fut;
+use parking_lot::Mutex;
+use xmpp_core::{Condition, Jid, Payload, Stanza, StanzaError, Type};
+
+use crate::hooks::{Iq, IqResult, RoutedStanza, Sender, Target, Verdict};
+use crate::message::unavailable;
+use crate::peers::{Audience, PeerMessage, SessionLocation};
+use crate::session::{Delivery, Put, Session};
+use crate::{Handled, Router};
+
+impl Router {
+    pub(crate) async fn iq(self: &Arc<Self>, routed: RoutedStanza, to: Jid) -> Handled {
+        let is_request = matches!(routed.stanza.type_, Type::Get | Type::Set);
+        if self.take_answer(&routed.stanza) {
+            return Handled::Now;
+        }
+        if to.is_full() && to.local().is_some() {
+            return self.iq_to_session(routed, &to, is_request);
+        }
+        if !is_request {
+            // Section 8.2.3: a result or an error is never answered.
+            self.server_iqs.answer(&routed.stanza);
+            return Handled::Now;
+        }
+        let answered = self.answer(&routed, &to).await;
+        if let Some(later) = answered.later {
+            let router = self.clone();
+            tokio::spawn(async move { router.reply(&routed, later.await).await });
+            return Handled::Now;
+        }
+        self.reply(&routed, answered.result).await;
+        if let Some(behind) = answered.behind {
+            behind.await;
+        }
+        Handled::Now
+    }
+
+    pub async fn reply(self: &Arc<Self>, routed: &RoutedStanza, result: IqResult) {
+        match result {
+            Ok(element) => {
+                let payload = element.map_or_else(Payload::empty, |element| Payload::from_element(&element));
+                let reply = Stanza { payload, ..routed.stanza.result() };
+                match &routed.sender {
+                    // What a session asked for may wait for room in its own mailbox; nobody else waits with it.
+                    Sender::Session(session) => {
+                        let reply = Delivery::new(reply, self.now()).traced(routed.span.context());
+                        session.put_waiting(Arc::new(reply)).await;
+                    }
+                    Sender::Remote(_) => self.answer_remote(routed.instance(), reply),
+                    Sender::Server | Sender::Operator(_) => _ = self.take_answer(&reply),
+                }
+            }
+            Err(error) => {
+                self.apply_verdict(routed, Verdict::Refuse(error));
+            }
+        }
+    }
+
+    fn iq_to_session(self: &Arc<Self>, routed: RoutedStanza, to: &Jid, is_request: bool) -> Handled {
+        let _fence = self.peers.fence.hold();
+        let audience = if is_request { self.who_may_be_asked(&routed, to) } else { Some(Audience::All) };
+        let is_answered = match (audience, self.locate_jid(to)) {
+            (None, _) | (_, SessionLocation::Gone) => false,
+            (Some(audience), SessionLocation::Local(session)) => put_iq(&routed, &session, audience),
+            (Some(audience), SessionLocation::Remote(session)) => {
+                self.send_iq(&routed, session, audience, is_request)
+            }
+        };
+        if is_answered || !is_request {
+            return Handled::Now;
+        }
+        self.apply_verdict(&routed, Verdict::Refuse(unavailable()))
+    }
+
+    /// To a session of another node. False: nobody else will answer it.
+    fn send_iq(&self, routed: &RoutedStanza, to: SessionId, audience: Audience, is_request: bool) -> bool {
+        let stanza = &routed.stanza;
+        let (time, numbers) = (routed.time, vec![to.number]);
+        let message = PeerMessage::Stanza { stanza: stanza.clone(), time, to: numbers, audience };
+        // The answer to a remote asker does not pass this node, which hence cannot know that there was none.
+        if !is_request || self.is_from_remote(stanza) {
+            return self.send_or_queue(to.node, &message);
+        }
+        // More are remembered than may be.
+        if !self.peers.iqs.sent(to.node, stanza) {
+            return false;
+        }
+        // Where the node has gone meanwhile, somebody else may have answered by now.
+        self.send_or_queue(to.node, &message) || !self.peers.iqs.give_up(stanza)
+    }
+
+    /// Under the strict switch only those who see the account's presence may ask its sessions
+    /// (RFC 6121 section 8.5.3.1): all of them, or those that directed presence to the asker.
+    fn who_may_be_asked(&self, routed: &RoutedStanza, to: &Jid) -> Option<Audience> {
+        let domains = self.domains.load();
+        if !domains.by_name.get(to.domain()).is_some_and(|d| d.strict_iq) {
+            return Some(Audience::All);
+        }
+        let (from, recipient) = (routed.stanza.from.as_ref()?, routed.recipient.as_ref()?);
+        Some(if recipient.shows_presence_to(&from.bare()) { Audience::All } else { Audience::Directed })
+    }
+
+    async fn answer(self: &Arc<Self>, routed: &RoutedStanza, to: &Jid) -> Answered {
+        let stanza = &routed.stanza;
+        let (Some(from), Some(child)) = (&stanza.from, stanza.payload.first()) else {
+            return Answered::at_once(Err(StanzaError::new(Condition::BadRequest)));
+        };
+        routed.span.set("xmpp.namespace", &child.ns);
+        let host = self.modules();
+        let service = self.service(to.domain());
+        let target = match (to.local(), &routed.recipient) {
+            (None, _) => match service {
+                Some((_, domain)) => Target::Service(domain.to_owned()),
+                None => Target::Server(to.domain().to_owned()),
+            },
+            (Some(_), Some(account)) if account.jid == from.bare() || routed.is_privileged => {
+                Target::Own(account.clone())
+            }
+            (Some(_), Some(account)) => Target::Other {
+                account: account.clone(),
+                subscribed: account.shows_presence_to(&from.bare()),
+            },
+            (Some(_), None) => Target::Nobody(to.bare()),
+        };
+        let hook = match (&target, service) {
+            (_, Some((service, _))) => service.iq.get(child.ns),
+            (Target::Server(_), None) => host.server_iq.get(child.ns).map(|(_, hook)| hook),
+            _ => host.account_iq.get(child.ns).map(|(_, hook)| hook),
+        };
+        // Never silence (delivery: iq-always-answered).
+        let Some(hook) = hook else { return Answered::at_once(Err(unavailable())) };
+        let is_set = stanza.type_ == Type::Set;
+        let (query, session) = (child.element(), routed.session());
+        let (behind, later) = (Mutex::default(), Mutex::default());
+        let iq = Iq { stanza, from, target, is_set, query, session, after_reply: behind, slow_reply: later };
+        let result = hook.answer(&iq, self).get().await;
+        Answered { result, behind: iq.after_reply.into_inner(), later: iq.slow_reply.into_inner() }
+    }
+}
+
+/// To a session of this node.
+fn put_iq(routed: &RoutedStanza, session: &Session, audience: Audience) -> bool {
+    let may_ask = audience == Audience::All
+        || routed.stanza.from.as_ref().is_some_and(|from| session.has_directed(from));
+    may_ask && session.put(routed.delivery()) == Put::Put
+}
+
+struct Answered {
+    result: IqResult,
+    /// What the module wants to do behind its answer.
+    behind: Option<Fut<'static, ()>>,
+    /// The answer itself, where it takes longer.
+    later: Option<Fut<'static, IqResult>>,
+}
+
+impl Answered {
+    fn at_once(result: IqResult) -> Answered {
+        Answered { result, behind: None, later: None }
+    }
+}

@@ -1,0 +1,95 @@
+//! Replies to the requests of other nodes.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use cluster::SessionId;
+use xmpp_core::{BareJid, Jid};
+
+use super::{PeerMessage, PeerReply, PeerRequest};
+use crate::Router;
+
+/// A session that is to end is waited for so long: its predecessor's node waits less (delivery: session-end).
+const END: Duration = Duration::from_secs(5);
+
+impl Router {
+    pub(super) async fn answer_request(self: &Arc<Self>, ask: PeerRequest) -> PeerReply {
+        match ask {
+            PeerRequest::InvalidateAccounts { accounts } => {
+                for account in &accounts {
+                    self.apply_peer_change(account).await;
+                }
+            }
+            PeerRequest::ResyncAccounts { accounts } => self.resync_accounts_later(accounts),
+            PeerRequest::ShowPresence { from: account, to, available } => {
+                self.show_all_local(&account, &to, available).await
+            }
+            PeerRequest::ShowContacts { viewer, jid, contacts } => {
+                self.show_contacts_to(viewer, &jid, &contacts).await
+            }
+            PeerRequest::ChangeVisibility(sight) => {
+                let Ok(Some(after)) = self.accounts.find(&sight.account).get().await else {
+                    return PeerReply::Failed;
+                };
+                Box::pin(self.apply_visibility(&sight, &after)).await;
+            }
+            PeerRequest::Presences { to, from, subscribed } => {
+                return PeerReply::Stanzas(self.local_presences(&to, &from, subscribed));
+            }
+            PeerRequest::Unacknowledged { account } => {
+                let sessions = self.sessions_of(&account);
+                return PeerReply::Unacknowledged(
+                    sessions.iter().flat_map(|session| session.unacknowledged()).collect(),
+                );
+            }
+            PeerRequest::RecheckBacklogs => self.recheck_backlogs_later(),
+            PeerRequest::TransferSession { sm_id, account, h, to } => {
+                return Box::pin(self.transfer_session(&sm_id, &account, h, to)).await;
+            }
+            PeerRequest::IsTransferWanted { session } if !self.peers.transfers.is_wanted(session) => {
+                return PeerReply::Failed;
+            }
+            PeerRequest::IsTransferWanted { .. } => {}
+            PeerRequest::WaitUntilMoved { jid, from } => self.wait_until_moved(&jid, from).await,
+            PeerRequest::EndOldestHibernating { account } => {
+                if !self.end_oldest_hibernating(&account, None, END).await {
+                    return PeerReply::Failed;
+                }
+            }
+            PeerRequest::EndSession { session, why, reason } => {
+                if let Some(session) = self.session_numbered(session) {
+                    session.end_with(why, reason.as_deref());
+                    if tokio::time::timeout(END, session.control.until_finished()).await.is_err() {
+                        return PeerReply::Failed;
+                    }
+                }
+            }
+            PeerRequest::Command(command) => {
+                let Some(handler) = self.peers.commands.get().and_then(std::sync::Weak::upgrade) else {
+                    return PeerReply::Failed;
+                };
+                return handler.handle(command).await.map_or(PeerReply::Failed, PeerReply::Command);
+            }
+            PeerRequest::Readiness => return PeerReply::Readiness(self.readiness()),
+            PeerRequest::DescribeSessions { sessions } => {
+                return PeerReply::Described(self.described(&sessions));
+            }
+        }
+        PeerReply::Done
+    }
+
+    /// The contacts' sessions here show themselves to a viewer on another node.
+    async fn show_contacts_to(&self, viewer: SessionId, jid: &Jid, contacts: &[BareJid]) {
+        let Ok(Some(own)) = self.accounts.find(&jid.bare()).get().await else { return };
+        for session in contacts.iter().flat_map(|contact| self.sessions_of(contact)) {
+            let _turn = session.presence_lock.lock();
+            let Some(stanza) = self.shown_to(&session, jid, &own) else { continue };
+            // The lock is held until it is on the link, so that it is not behind what comes later.
+            let to = vec![viewer.number];
+            self.send_or_queue(
+                viewer.node,
+                &PeerMessage::Presence { stanza, time: self.now(), to, is_end: false },
+            );
+        }
+    }
+}

@@ -1,0 +1,83 @@
+//! Whether a node takes clients, and whether it hears a leader: what an operator asks of all nodes.
+
+use std::sync::atomic::{AtomicU8, Ordering};
+use std::time::Duration;
+
+use cluster::NodeId;
+use cluster::wire::{Malformed, Reader};
+use futures_util::future::join_all;
+
+use super::{PeerReply, PeerRequest};
+use crate::Router;
+
+/// How long a node may take to say it.
+const SAID: Duration = Duration::from_secs(1);
+
+/// Where a node is with its clients.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Drain {
+    /// It takes them.
+    No,
+    /// It takes no more, and those that it has go.
+    Draining,
+    /// It has none.
+    Drained,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Readiness {
+    pub drain: Drain,
+    pub hears_leader: bool,
+}
+
+/// This node's.
+#[derive(Default)]
+pub struct DrainState(AtomicU8);
+
+impl DrainState {
+    pub fn set(&self, drain: Drain) {
+        self.0.store(byte(drain), Ordering::Relaxed);
+    }
+
+    pub fn is(&self) -> Drain {
+        drain(self.0.load(Ordering::Relaxed)).unwrap_or(Drain::No)
+    }
+}
+
+impl Router {
+    /// The readiness of the other nodes that are up; `None`: no reply in this time.
+    pub async fn readiness_of_peers(&self) -> Vec<(NodeId, Option<Readiness>)> {
+        let nodes = self.cluster.nodes();
+        let others = nodes.iter().copied().filter(|node| *node != self.node);
+        let asked =
+            others.map(async |node| match self.request_from(node, PeerRequest::Readiness, SAID).await {
+                Some(PeerReply::Readiness(standing)) => (node, Some(standing)),
+                _ => (node, None),
+            });
+        join_all(asked).await
+    }
+
+    pub(super) fn readiness(&self) -> Readiness {
+        Readiness { drain: self.peers.drain.is(), hears_leader: self.cluster.hears_leader() }
+    }
+}
+
+pub(super) fn put_readiness(out: &mut Vec<u8>, standing: Readiness) {
+    out.extend([byte(standing.drain), u8::from(standing.hears_leader)]);
+}
+
+pub(super) fn read_readiness(reader: &mut Reader) -> Result<Readiness, Malformed> {
+    Ok(Readiness { drain: drain(reader.byte()?)?, hears_leader: reader.flag()? })
+}
+
+fn byte(drain: Drain) -> u8 {
+    match drain {
+        Drain::No => 0,
+        Drain::Draining => 1,
+        Drain::Drained => 2,
+    }
+}
+
+fn drain(byte: u8) -> Result<Drain, Malformed> {
+    [Drain::No, Drain::Draining, Drain::Drained].get(usize::from(byte)).copied().ok_or(Malformed)
+}

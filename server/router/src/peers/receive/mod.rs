@@ -1,0 +1,312 @@
+//! Messages from other nodes. They are handled on the link's task, which never waits: longer work is done in tasks of
+//! its own, of which there is a bound.
+
+mod message;
+
+use std::sync::{Arc, OnceLock, Weak};
+use std::time::Duration;
+
+use cluster::{MessageReceiver, NodeId, SessionId};
+use meerkat_base::time::Millis;
+use tokio::sync::Semaphore;
+use xmpp_core::{BareJid, Jid, Kind, Stanza, Type};
+
+use super::{Audience, Number, PeerMessage, PeerReply, PeerRequest, SessionLocation};
+use crate::Router;
+use crate::message::unavailable;
+use crate::session::{Delivery, Put, Session, Wants};
+
+/// Questions and left-overs that may be under way at one time.
+const TASKS: usize = 4_096;
+/// So long this node may read on in the log behind the end of another one until it reads of its return.
+const READ_ON: Duration = Duration::from_secs(1);
+
+/// The receiving end of the links. Made before the router, which it is given when there is one.
+pub struct PeerReceiver {
+    router: OnceLock<Weak<Router>>,
+    tasks: Arc<Semaphore>,
+}
+
+impl Default for PeerReceiver {
+    fn default() -> PeerReceiver {
+        PeerReceiver { router: OnceLock::new(), tasks: Arc::new(Semaphore::new(TASKS)) }
+    }
+}
+
+impl PeerReceiver {
+    /// Messages that came before this were for nobody: there were no sessions.
+    pub fn attach(&self, router: &Arc<Router>) {
+        let _ = self.router.set(Arc::downgrade(router));
+    }
+
+    pub(super) fn router(&self) -> Option<Arc<Router>> {
+        self.router.get()?.upgrade()
+    }
+
+    /// Does something in a task of its own. False when there are too many.
+    pub fn spawn_bounded(&self, work: impl Future<Output = ()> + Send + 'static) -> bool {
+        let Ok(permit) = self.tasks.clone().try_acquire_owned() else {
+            tracing::warn!("too much of what other nodes asked for is under way");
+            return false;
+        };
+        tokio::spawn(async move {
+            work.await;
+            drop(permit);
+        });
+        true
+    }
+}
+
+impl MessageReceiver for PeerReceiver {
+    fn received(&self, from: NodeId, peer_message: cluster::EncodedMessage) {
+        let Some(router) = self.router() else { return };
+        let (boot, peer_message) = match PeerMessage::decode(peer_message.0) {
+            Ok(opened) => opened,
+            Err(malformed) => {
+                tracing::error!(node = from.0, %malformed, "a message of another node cannot be read");
+                return;
+            }
+        };
+        match peer_message {
+            PeerMessage::Message(passed) => self.deliver(&router, *passed),
+            PeerMessage::Stanza { stanza, time, to, audience: only } => {
+                if stanza.kind != Kind::Presence || router.is_current_presence(from, boot, &stanza, &to) {
+                    self.deliver_stanza(&router, from, stanza, time, &to, only);
+                }
+            }
+            PeerMessage::Presence { stanza, time, to, is_end } => {
+                let mut is_told = false;
+                router.apply_presence(from, boot, &stanza, is_end, || {
+                    is_told = true;
+                    show_presence(&router, &stanza, time, &to);
+                });
+                // Nor is it told again to those to whom presence was directed, too.
+                if is_told && stanza.type_ == Type::Unavailable {
+                    let told = to.iter().filter_map(|number| router.session_numbered(*number));
+                    told.for_each(|session| router.peers.presence.record_directed(&session, &stanza, from));
+                }
+            }
+            PeerMessage::Push { owner, step, payload } => router.push_to_local(&owner, step, &payload),
+            PeerMessage::SendBacklog { session } => {
+                if let Some(session) = router.session_numbered(session) {
+                    router.give_backlog(&session);
+                }
+            }
+            PeerMessage::ForgetDirected { session, to } => {
+                if let Some(session) = router.session_numbered(session) {
+                    session.set_directed(&to, false, 0);
+                }
+            }
+            PeerMessage::TransferPart { session, mut part } => {
+                part.iter_mut().for_each(|delivery| resume_trace(&router, delivery));
+                router.peers.transfers.receive_part(session, part)
+            }
+            PeerMessage::Forwarded { session, mut delivery } => {
+                resume_trace(&router, &mut delivery);
+                self.receive_forwarded(&router, session, delivery)
+            }
+            PeerMessage::ForwardingDone { session } => {
+                if let Some(session) = router.session_numbered(session) {
+                    router.finish_transfer_in(&session, false);
+                }
+            }
+            PeerMessage::Routed { address, mut delivery } => {
+                resume_trace(&router, &mut delivery);
+                if let Err(error) = router.receive_routed(&address, &delivery) {
+                    self.spawn_bounded(async move { router.bounce_unsaved(&delivery, &error).await });
+                }
+            }
+            PeerMessage::RouteSignal { address, signal } => router.receive_signal(&address, signal),
+            PeerMessage::RouteEvent { address, event } => router.receive_route_event(&address, event),
+            PeerMessage::Rooms(bytes) => {
+                router.modules().rooms.iter().for_each(|rooms| rooms.on_peer_message(from, &bytes, &router))
+            }
+            PeerMessage::Pubsub(bytes) => {
+                router.modules().pubsub.iter().for_each(|pubsub| pubsub.on_peer_message(&bytes, &router))
+            }
+            PeerMessage::IqAnswer { stanza } => router.server_iqs.answer(&stanza),
+            PeerMessage::Request { number, request: ask } => self.answer(&router, from, number, ask),
+            PeerMessage::Reply { number, reply: told } => router.peers.requests.answer(from, number, told),
+        }
+    }
+
+    fn returned(&self, to: NodeId, peer_messages: Vec<cluster::EncodedMessage>) {
+        let Some(router) = self.router() else { return };
+        tracing::info!(
+            node = to.0,
+            peer_messages = peer_messages.len(),
+            "messages for a node that is gone came back"
+        );
+        let work = async move {
+            let mut changes = Vec::new();
+            for peer_message in peer_messages {
+                match PeerMessage::decode(peer_message.0) {
+                    Ok((_, peer_message)) => {
+                        changes.extend(peer_message.change());
+                        router.recover_message(to, peer_message).await;
+                    }
+                    Err(malformed) => tracing::error!(%malformed, "a message of this node cannot be read"),
+                }
+            }
+            // A node that comes back looks for changes itself. But it may have been back before these were made, and
+            // this one, behind a cut, reads of its end only now.
+            tokio::time::sleep(READ_ON).await;
+            if router.cluster.nodes().contains(&to) {
+                changes.iter().for_each(|accounts| router.peers.retry_queue.resync_accounts(to, accounts));
+            }
+        };
+        // Nothing of it may be forgotten: it is one task, whatever else is under way.
+        tokio::spawn(work);
+    }
+}
+
+impl PeerReceiver {
+    fn deliver_stanza(
+        &self,
+        router: &Arc<Router>,
+        from: NodeId,
+        stanza: Stanza,
+        time: Millis,
+        to: &[Number],
+        only: Audience,
+    ) {
+        if stanza.kind == Kind::Iq
+            && matches!(stanza.type_, Type::Result | Type::Error)
+            && !router.peers.iqs.answered(&stanza)
+        {
+            return;
+        }
+        // Presence goes to thousands, and its trace ends on the node where it came in.
+        let span =
+            (stanza.kind != Kind::Presence).then(|| router.tracer.context(&stanza, time).span("receive"));
+        let span = span.unwrap_or_default();
+        let delivery = Arc::new(Delivery::new(stanza, time).traced(span.context()));
+        let mut is_given = false;
+        for number in to {
+            if let Some(session) =
+                router.session_numbered(*number).filter(|s| is_for(s, &delivery.stanza, only))
+            {
+                if delivery.stanza.kind == Kind::Presence {
+                    router.record_presence(&session, &delivery.stanza, from);
+                }
+                is_given |= session.put(delivery.clone()) == Put::Put;
+            }
+        }
+        let is_request =
+            delivery.stanza.kind == Kind::Iq && matches!(delivery.stanza.type_, Type::Get | Type::Set);
+        if is_request && !is_given {
+            let router = router.clone();
+            // RFC 6121 section 8.5.3.2.3: never silence.
+            self.spawn_bounded(async move { router.bounce(&delivery.stanza, &unavailable()).await });
+        }
+    }
+
+    /// A stanza that came for a session on its former node.
+    fn receive_forwarded(&self, router: &Arc<Router>, number: Number, delivery: Arc<Delivery>) {
+        let session = router.session_numbered(number);
+        router.record_transferred_presence(number, &delivery.stanza);
+        if session.as_ref().is_some_and(|session| session.put_forwarded(delivery.clone()) == Put::Put) {
+            return;
+        }
+        // The session has ended since. Its address says whose it was.
+        let Some(account) = delivery.stanza.to.as_ref().map(Jid::bare) else { return };
+        if !delivery.copy {
+            self.save_missed(router, &account, delivery);
+        }
+    }
+
+    fn answer(&self, router: &Arc<Router>, from: NodeId, number: u64, ask: PeerRequest) {
+        let mut changed = Vec::new();
+        match ask {
+            // Nobody says these again.
+            PeerRequest::RecheckBacklogs => return router.recheck_backlogs_later(),
+            PeerRequest::ResyncAccounts { accounts } => return router.resync_accounts_later(accounts),
+            PeerRequest::InvalidateAccounts { ref accounts } => changed.clone_from(accounts),
+            _ => {}
+        }
+        // At once, so that what comes behind it meets nothing old.
+        changed.iter().for_each(|account| router.accounts.forget(account));
+        let asked = router.clone();
+        let work = async move {
+            let told = asked.answer_request(ask).await;
+            asked.send_or_queue(from, &PeerMessage::Reply { number, reply: told });
+        };
+        if !self.spawn_bounded(work) {
+            if !changed.is_empty() {
+                router.resync_accounts_later(changed);
+            }
+            router.send_or_queue(from, &PeerMessage::Reply { number, reply: PeerReply::Failed });
+        }
+    }
+}
+
+/// A message that comes from its session's former node stays in its trace. It was just decoded: nobody shares it yet.
+fn resume_trace(router: &Router, delivery: &mut Arc<Delivery>) {
+    if let Some(message) = Arc::get_mut(delivery).filter(|d| d.stanza.kind == Kind::Message && !d.copy) {
+        message.trace = router.tracer.context(&message.stanza, message.time);
+    }
+}
+
+/// Each is shown it at its own bare address, unless it blocks who shows it.
+fn show_presence(router: &Router, stanza: &Stanza, time: Millis, to: &[Number]) {
+    // Sessions of one account stand together, and share it.
+    let mut last: Option<Arc<Delivery>> = None;
+    for session in to.iter().filter_map(|number| router.session_numbered(*number)) {
+        if !session.is_available() || session.info.load().is_none() || session.denies(stanza) {
+            continue;
+        }
+        let bare = session.jid.to_bare();
+        let delivery = match last.take() {
+            Some(last) if last.stanza.to.as_ref() == Some(&bare) => last,
+            _ => Arc::new(Delivery::new(Stanza { to: Some(bare), ..stanza.clone() }, time)),
+        };
+        session.put(delivery.clone());
+        last = Some(delivery);
+    }
+}
+
+fn is_for(session: &Session, stanza: &Stanza, only: Audience) -> bool {
+    match only {
+        Audience::All => true,
+        Audience::Interested => session.wants(Wants::Roster) && !session.denies(stanza),
+        Audience::NotBlocking if needs_availability(stanza) => {
+            (session.is_available() || session.changes_presence()) && !session.denies(stanza)
+        }
+        Audience::NotBlocking => !session.denies(stanza),
+        Audience::Directed => stanza.from.as_ref().is_some_and(|from| session.has_directed(from)),
+    }
+}
+
+/// Presence to a bare JID is only for available sessions (RFC 6121 section 8.5.2.1.2).
+fn needs_availability(stanza: &Stanza) -> bool {
+    stanza.kind == Kind::Presence
+        && matches!(stanza.type_, Type::None | Type::Unavailable | Type::Error)
+        && stanza.to.as_ref().is_some_and(|to| !to.is_full())
+}
+
+impl Router {
+    /// The session of this node with this number.
+    pub(crate) fn session_numbered(&self, number: Number) -> Option<Arc<Session>> {
+        self.sessions.find(SessionId { node: self.node, number })
+    }
+
+    /// The account's backlog is to be sent to the first of its sessions that is willing, wherever it is. Who is by the
+    /// table of this node may be gone, if that is behind: who becomes willing is given it, too. Says who is told.
+    pub(crate) fn send_backlog_of(self: &Arc<Self>, account: &BareJid) -> Option<SessionId> {
+        self.cluster.watch(account);
+        let first = self.first_willing(account)?;
+        self.send_backlog_to(first);
+        Some(first)
+    }
+
+    /// The session is to be given what waits, wherever it is.
+    pub fn send_backlog_to(self: &Arc<Self>, session: SessionId) {
+        match self.locate(session) {
+            SessionLocation::Local(session) => self.give_backlog(&session),
+            SessionLocation::Remote(session) => {
+                _ = self.send_or_queue(session.node, &PeerMessage::SendBacklog { session: session.number })
+            }
+            SessionLocation::Gone => {}
+        }
+    }
+}

@@ -1,0 +1,128 @@
+//! Questions between nodes. Each has a number and a limit in time; who asks lives without an answer.
+
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
+use ahash::HashMap;
+use cluster::NodeId;
+use futures_util::future::join_all;
+use meerkat_base::future::Fut;
+use parking_lot::Mutex;
+use tokio::sync::oneshot;
+use xmpp_core::BareJid;
+
+use super::{PeerMessage, PeerReply, PeerRequest};
+use crate::Router;
+use crate::account_cache::PeerCaches;
+
+/// Questions that may wait for an answer at one time.
+const LIMIT: usize = 16_384;
+/// How long a change waits for other nodes to have heard of it. What they remember lives for a minute at most.
+const HEARD: Duration = Duration::from_secs(1);
+
+#[derive(Default)]
+pub struct PendingRequests {
+    next: AtomicU64,
+    waiting: Mutex<HashMap<u64, (NodeId, oneshot::Sender<PeerReply>)>>,
+}
+
+impl PendingRequests {
+    fn begin(&self, whom: NodeId) -> Option<(u64, oneshot::Receiver<PeerReply>)> {
+        let mut waiting = self.waiting.lock();
+        if waiting.len() >= LIMIT {
+            return None;
+        }
+        let number = self.next.fetch_add(1, Ordering::Relaxed);
+        let (sender, receiver) = oneshot::channel();
+        waiting.insert(number, (whom, sender));
+        Some((number, receiver))
+    }
+
+    pub(super) fn answer(&self, from: NodeId, number: u64, told: PeerReply) {
+        let mut waiting = self.waiting.lock();
+        if waiting.get(&number).is_some_and(|(whom, _)| *whom == from)
+            && let Some((_, asker)) = waiting.remove(&number)
+        {
+            let _ = asker.send(told);
+        }
+    }
+
+    fn forget(&self, number: u64) {
+        self.waiting.lock().remove(&number);
+    }
+
+    /// A node is gone: nobody waits for it any longer.
+    pub fn node_down(&self, node: NodeId) {
+        self.waiting.lock().retain(|_, (whom, _)| *whom != node);
+    }
+}
+
+impl Router {
+    /// Asks another node. `None`: no answer in this time, or the node is gone.
+    pub(crate) async fn request_from(
+        &self,
+        node: NodeId,
+        ask: PeerRequest,
+        limit: Duration,
+    ) -> Option<PeerReply> {
+        let (number, told) = self.peers.requests.begin(node)?;
+        let told = match self.send_or_queue(node, &PeerMessage::Request { number, request: ask }) {
+            true => tokio::time::timeout(limit, told).await.ok().and_then(Result::ok),
+            false => None,
+        };
+        self.peers.requests.forget(number);
+        told
+    }
+
+    /// Returns when the other nodes have read all that this one has sent them so far, or after a second.
+    pub async fn until_peers_have_read(&self) {
+        let others: Vec<NodeId> =
+            self.cluster.nodes().iter().copied().filter(|node| *node != self.node).collect();
+        self.request_from_all(&others, &PeerRequest::InvalidateAccounts { accounts: Vec::new() }, HEARD)
+            .await;
+    }
+
+    /// Asks several at once.
+    pub(crate) async fn request_from_all(
+        &self,
+        nodes: &[NodeId],
+        ask: &PeerRequest,
+        limit: Duration,
+    ) -> Vec<PeerReply> {
+        let asked = nodes.iter().map(|node| self.request_from(*node, ask.clone(), limit));
+        join_all(asked).await.into_iter().flatten().collect()
+    }
+}
+
+/// Changes of accounts, for all other nodes that are up.
+pub struct PeerInvalidation(Weak<Router>);
+
+impl PeerInvalidation {
+    pub fn of(router: &Arc<Router>) -> Arc<PeerInvalidation> {
+        Arc::new(PeerInvalidation(Arc::downgrade(router)))
+    }
+}
+
+impl PeerCaches for PeerInvalidation {
+    fn are_there(&self) -> bool {
+        self.0.upgrade().is_some_and(|router| !router.is_alone())
+    }
+
+    fn forget(&self, accounts: Vec<BareJid>) -> Fut<'static, ()> {
+        let Some(router) = self.0.upgrade().filter(|router| !router.is_alone() && !accounts.is_empty())
+        else {
+            return Box::pin(std::future::ready(()));
+        };
+        Box::pin(async move {
+            let nodes = router.cluster.nodes();
+            let others: Vec<NodeId> = nodes.iter().copied().filter(|node| *node != router.node).collect();
+            let heard =
+                router.request_from_all(&others, &PeerRequest::InvalidateAccounts { accounts }, HEARD).await;
+            if heard.len() < others.len() {
+                let (heard, of) = (heard.len(), others.len());
+                tracing::debug!(heard, of, "a change of accounts was not confirmed by all in time");
+            }
+        })
+    }
+}

@@ -1,0 +1,92 @@
+//! Sessions that go on on another node (delivery: resume-whole), and presence: whom they see, and who sees them, is
+//! told of ends by another node than before (`remote_presence.rs`).
+
+use std::sync::Arc;
+
+use cluster::{NodeId, Presence, SessionId};
+use xmpp_core::{Jid, Kind, Stanza, Type};
+
+use super::Number;
+use crate::Router;
+use crate::session::{Delivery, Session};
+
+impl Router {
+    /// A session that comes from another node was shown others there: from now on their ends are told here. `carried` is
+    /// what it has with it.
+    pub fn record_presence_seen_by(&self, session: &Session, carried: &[Arc<Delivery>]) {
+        let info = session.info.load_full();
+        let Some(info) = info.filter(|_| session.is_available()) else { return };
+        let own = session.jid.bare();
+        let contacts = info.contacts().iter().filter(|contact| contact.subscription.to());
+        for account in contacts.map(|contact| &contact.jid).chain([&own]) {
+            for entry in self.cluster.find(account).iter() {
+                let is_shown = entry.presence != Presence::None && entry.jid != session.jid;
+                if is_shown && entry.session.node != self.node {
+                    self.peers.presence.record_available(&entry.jid, entry.session.node);
+                }
+            }
+        }
+        carried
+            .iter()
+            .for_each(|delivery| self.record_transferred_presence(session.id.number, &delivery.stanza));
+    }
+
+    /// Others' presence that a session has from where it was.
+    pub(super) fn record_transferred_presence(&self, session: Number, stanza: &Stanza) {
+        let from = stanza.from.as_ref().filter(|from| stanza.kind == Kind::Presence && from.is_full());
+        let Some(from) = from else { return };
+        let there = self.shown_at(from);
+        match (stanza.type_, there) {
+            (Type::None, Some(node)) if node != self.node => self.peers.presence.record_available(from, node),
+            (Type::Unavailable, _) => self.peers.presence.record_end_known(from, session),
+            _ => {}
+        }
+    }
+
+    /// Those who directed presence to it on its former node.
+    pub fn record_directed_from(&self, session: &Session, directed_from: &[Jid]) {
+        for from in directed_from {
+            let entries = self.cluster.find(&from.bare());
+            let node = entries.iter().find(|entry| entry.jid == *from).map(|entry| entry.session.node);
+            let stanza = Stanza::presence(Type::None).with_from(from.clone());
+            // A session that is not there any more told its former node so, or is checked like any that the log says to
+            // be gone.
+            match node {
+                Some(node) => self.peers.presence.record_directed(session, &stanza, node),
+                None => {
+                    self.peers.presence.record_directed(session, &stanza, self.node);
+                    self.peers.presence.check_later(from);
+                }
+            }
+        }
+    }
+
+    /// A session of this node goes on on another one. Those here who saw it see one of that node's from now on. To be
+    /// called where the log is applied.
+    pub(super) fn presence_moves_out(&self, session: &Session, node: NodeId) {
+        if session.is_available() {
+            self.peers.presence.set_node(&session.jid, node);
+        }
+        // A session that directed presence to it sends the end to its new node.
+        session.forget_directed_from(|_| true);
+        let shown = Stanza::presence(Type::None).with_from(session.jid.clone());
+        for to in session.directed() {
+            let is_for = |there: &Arc<Session>| to.is_bare() || there.jid == to;
+            for there in self.sessions_of(&to.bare()).iter().filter(|there| is_for(there)) {
+                self.peers.presence.record_directed(there, &shown, node);
+            }
+        }
+    }
+
+    /// A session of another node goes on here: those here who saw it see one of their own node from now on. To be called
+    /// where the log is applied.
+    pub(super) fn presence_moves_in(&self, jid: &Jid, session: SessionId) {
+        self.session_numbered(session.number).iter().for_each(|session| session.mark_transferred_in());
+        self.peers.presence.set_local(jid);
+        if self.peers.presence.forget_directed(jid) {
+            for session in self.sessions.all() {
+                session.forget_directed_from(|from| from == jid);
+            }
+        }
+    }
+}

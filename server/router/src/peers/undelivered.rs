@@ -1,0 +1,80 @@
+//! Stanzas that could not be brought to another node's sessions.
+
+use std::sync::Arc;
+
+use cluster::NodeId;
+use xmpp_core::{BareJid, Jid, Kind, StanzaError, Type, ns};
+
+use super::{PeerMessage, RemoteDelivery};
+use crate::Router;
+use crate::federation::Signal;
+use crate::message::unavailable;
+use crate::session::Delivery;
+use crate::storable::is_queued;
+
+impl Router {
+    /// A peer message that surely or perhaps did not reach its node, which is gone: what it carried goes another
+    /// way, or its sender is told.
+    pub(super) async fn recover_message(self: &Arc<Self>, node: NodeId, peer_message: PeerMessage) {
+        match peer_message {
+            // A snapshot is with the session that it was taken of.
+            PeerMessage::Forwarded { delivery, .. } if !delivery.copy && !delivery.is_acknowledged() => {
+                let Some(account) = delivery.stanza.to.as_ref().map(Jid::bare) else { return };
+                match delivery.saved {
+                    Some(_) => _ = self.send_backlog_of(&account),
+                    None => self.save_or_bounce(&account, &delivery).await,
+                }
+            }
+            // It may have left by that node's stream. The store knows that of a saved one; an answer may come twice.
+            PeerMessage::Routed { address, delivery } if delivery.saved.is_some() => {
+                self.signal_route(&address, Signal::Recheck)
+            }
+            PeerMessage::Routed { delivery, .. }
+                if delivery.is_shared() || matches!(delivery.stanza.type_, Type::Result | Type::Error) =>
+            {
+                let _ = self.send_remote(&delivery);
+            }
+            PeerMessage::Routed { delivery, .. } => {
+                let error =
+                    StanzaError::remote_server_timeout().with_text("the node that was to send it is gone");
+                self.bounce_unsaved(&delivery, &error).await;
+            }
+            PeerMessage::Message(passed) => {
+                let was_there = passed.given.iter().any(|id| id.node == node);
+                let RemoteDelivery { recipient, saved, given, sent, time, .. } = *passed;
+                let Some(recipient) = recipient.filter(|_| was_there) else { return };
+                match saved {
+                    Some(_) => _ = self.send_backlog_of(&recipient),
+                    // Another of its sessions has it.
+                    None if given.iter().any(|id| id.node != node) => {}
+                    None => self.save_or_bounce(&recipient, &Delivery::new(sent, time)).await,
+                }
+            }
+            PeerMessage::Stanza { stanza, .. }
+                if stanza.kind == Kind::Iq
+                    && matches!(stanza.type_, Type::Get | Type::Set)
+                    && (self.is_from_remote(&stanza) || self.peers.iqs.give_up(&stanza)) =>
+            {
+                self.bounce(&stanza, &unavailable()).await;
+            }
+            _ => {}
+        }
+    }
+
+    /// The end of a stanza that nobody saved and that none of the recipient's sessions took (delivery: session-end).
+    pub(crate) async fn save_or_bounce(self: &Arc<Self>, recipient: &BareJid, delivery: &Delivery) {
+        let stanza = &delivery.stanza;
+        match (stanza.kind, stanza.type_) {
+            (Kind::Iq, Type::Get | Type::Set) => self.bounce(stanza, &unavailable()).await,
+            (Kind::Message, Type::None | Type::Normal | Type::Chat) if is_queued(stanza) => {
+                self.save_undelivered(recipient, delivery).await;
+            }
+            (Kind::Message, Type::None | Type::Normal | Type::Chat)
+                if stanza.payload.has("body", ns::CLIENT) =>
+            {
+                self.bounce(stanza, &unavailable()).await;
+            }
+            _ => {}
+        }
+    }
+}

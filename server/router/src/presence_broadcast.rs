@@ -1,0 +1,358 @@
+//! How presence is shown: what one session of an account says of itself, to the available sessions of
+//! other accounts and of its own. Neither side sees whom it blocks (XEP-0191), nor is it seen by them.
+//! Privacy lists (XEP-0016) can deny either direction.
+//!
+//! Nothing here asks a store: each session carries what must be known of its account.
+
+use std::sync::Arc;
+
+use cluster::{NodeId, Presence, SessionId};
+use meerkat_base::time::Millis;
+use smallvec::SmallVec;
+use xmpp_core::{BareJid, Jid, Stanza, Type};
+
+use crate::Router;
+use crate::account_cache::AccountInfo;
+use crate::account_cache::privacy::Traffic;
+use crate::peers::{ANSWERED, PeerMessage, PeerReply, PeerRequest, RemoteSessions, SessionLocation};
+use crate::session::{Delivery, Put, Session};
+
+/// Contacts whose presence is asked of another node at one time.
+const ASKED_AT_ONCE: usize = 64;
+
+/// A presence stanza that goes to many, who share its payload.
+pub struct PresenceBroadcast<'a> {
+    pub stanza: &'a Stanza,
+    /// Its sender: the full address of a resource, or the bare one of an account.
+    pub from: &'a Jid,
+    /// The sender's account: whom it blocks is not shown anything.
+    pub own: Option<&'a AccountInfo>,
+    pub time: Millis,
+}
+
+impl PresenceBroadcast<'_> {
+    /// To an account's available sessions, those of negative priority too, addressed to its bare
+    /// address (RFC 6121 sections 4.2.3, 4.4.3, 4.5.3).
+    pub fn to_account(&self, to: &BareJid, router: &Router) {
+        let _fence = router.peers.fence.hold();
+        let mut elsewhere = RemoteSessions::default();
+        self.to_local_account(to, router, &mut elsewhere);
+        self.to_others(elsewhere, router);
+    }
+
+    /// To those of this node for whom it is, and to nobody else.
+    pub(crate) fn to_local_sessions(&self, to: &BareJid, router: &Router, is_for: impl Fn(&Session) -> bool) {
+        for session in router.sessions_of(to) {
+            if session.is_available() && self.is_for(&session) && is_for(&session) {
+                session.put(self.addressed(to.jid()));
+            }
+        }
+    }
+
+    /// To a contact on another server, or at a component.
+    pub fn to_remote(&self, to: &BareJid, router: &Router) {
+        if self.is_shown_to(&to.jid()) {
+            router.notify_remote(Stanza { to: Some(to.jid()), ..self.stanza.clone() });
+        }
+    }
+
+    /// To those of this node, or by the account's route. Sessions of other nodes are added to `elsewhere`.
+    fn to_local_account(&self, to: &BareJid, router: &Router, elsewhere: &mut RemoteSessions) {
+        if to.domain() != self.from.domain() && !router.is_served(to.domain()) {
+            return self.to_remote(to, router);
+        }
+        let entries = router.cluster.find(to);
+        let mut shared: Option<Arc<Delivery>> = None;
+        for entry in entries.iter().filter(|entry| entry.presence != Presence::None) {
+            match router.locate(entry.session) {
+                SessionLocation::Local(session) if self.is_for(&session) => {
+                    let delivery = shared.get_or_insert_with(|| self.addressed(to.jid()));
+                    session.put(delivery.clone());
+                    // It need not be told of the end once more.
+                    if self.stanza.type_ == Type::Unavailable {
+                        router.peers.presence.record_directed(&session, self.stanza, router.node);
+                    }
+                }
+                SessionLocation::Remote(session) if self.is_shown_to(&entry.jid) => {
+                    elsewhere.add(session);
+                }
+                _ => {}
+            }
+        }
+    }
+
+    /// One peer message for each node. They are some of those who see the sender.
+    fn to_others(&self, elsewhere: RemoteSessions, router: &Router) {
+        self.post(elsewhere, false, router);
+    }
+
+    /// They are all of them.
+    fn all_to_others(&self, elsewhere: RemoteSessions, router: &Router) {
+        self.post(elsewhere, self.stanza.type_ == Type::Unavailable, router);
+    }
+
+    fn post(&self, elsewhere: RemoteSessions, is_end: bool, router: &Router) {
+        for (node, to) in elsewhere {
+            let stanza = Stanza { to: None, ..self.stanza.clone() };
+            router.send_or_queue(node, &PeerMessage::Presence { stanza, time: self.time, to, is_end });
+        }
+    }
+
+    /// To these sessions, as far as they are available.
+    pub fn to_sessions(&self, sessions: &[SessionId], router: &Router) {
+        let _fence = router.peers.fence.hold();
+        let mut elsewhere = RemoteSessions::default();
+        for session in sessions {
+            match router.locate(*session) {
+                SessionLocation::Local(session) if session.is_available() && self.is_for(&session) => {
+                    session.put(self.addressed(session.jid.to_bare()));
+                }
+                SessionLocation::Remote(session) => elsewhere.add(session),
+                _ => {}
+            }
+        }
+        self.to_others(elsewhere, router);
+    }
+
+    fn is_for(&self, session: &Session) -> bool {
+        let info = session.info.load();
+        let Some(info) = info.as_deref() else { return false };
+        !denies(info, &session.jid, Traffic::PresenceIn, self.from) && self.is_shown_to(&session.jid)
+    }
+
+    fn is_shown_to(&self, viewer: &Jid) -> bool {
+        self.own.is_none_or(|own| !denies(own, self.from, Traffic::PresenceOut, viewer))
+    }
+
+    fn addressed(&self, to: Jid) -> Arc<Delivery> {
+        Arc::new(Delivery::new(Stanza { to: Some(to), ..self.stanza.clone() }, self.time))
+    }
+}
+
+impl Router {
+    /// To everybody who sees the account's presence: contacts with a subscription, and its own available
+    /// sessions (RFC 6121 sections 4.2.2, 4.4.2, 4.5.2).
+    pub fn broadcast(&self, stanza: &Stanza, session: &Session, info: Option<&AccountInfo>) {
+        if stanza.type_ != Type::Unavailable {
+            self.peers.presence.set_local(&session.jid);
+        }
+        let _fence = self.peers.fence.hold();
+        let showing = PresenceBroadcast { stanza, from: &session.jid, own: info, time: self.now() };
+        let mut elsewhere = RemoteSessions::default();
+        let contacts = info.into_iter().flat_map(|info| info.contacts().iter());
+        for contact in contacts.filter(|contact| contact.subscription.from()) {
+            // An operator may have put anything into a roster.
+            if !is_bare_of(&session.jid, &contact.jid) {
+                showing.to_local_account(&contact.jid, self, &mut elsewhere);
+            }
+        }
+        showing.to_local_account(&session.jid.bare(), self, &mut elsewhere);
+        showing.all_to_others(elsewhere, self);
+    }
+
+    /// As `broadcast`, to other nodes and other servers only.
+    pub(crate) fn broadcast_to_peers(&self, stanza: &Stanza, session: &Session, info: &AccountInfo) {
+        let _fence = self.peers.fence.hold();
+        let showing = PresenceBroadcast { stanza, from: &session.jid, own: Some(info), time: self.now() };
+        let viewers = info.contacts().iter().filter(|contact| contact.subscription.from());
+        viewers
+            .filter(|contact| !self.is_served(contact.jid.domain()))
+            .for_each(|contact| showing.to_remote(&contact.jid, self));
+        for node in self.cluster.nodes().iter().filter(|node| **node != self.node) {
+            let mut elsewhere = RemoteSessions::default();
+            let to = self.viewers_on(*node, &session.jid, Some(info));
+            to.into_iter().for_each(|number| elsewhere.add(SessionId { node: *node, number }));
+            showing.all_to_others(elsewhere, self);
+        }
+    }
+
+    /// The sessions of a node that see a session's presence.
+    pub(crate) fn viewers_on(&self, node: NodeId, jid: &Jid, info: Option<&AccountInfo>) -> Vec<u64> {
+        let contacts = info.into_iter().flat_map(|info| info.contacts().iter());
+        let contacts = contacts.filter(|contact| contact.subscription.from()).map(|contact| &contact.jid);
+        let own = jid.bare();
+        let mut viewers = Vec::new();
+        for account in contacts.filter(|contact| **contact != own).chain([&own]) {
+            for entry in self.cluster.find(account).iter() {
+                let is_shown = entry.session.node == node && entry.presence != Presence::None;
+                if is_shown && info.is_none_or(|info| !denies(info, jid, Traffic::PresenceOut, &entry.jid)) {
+                    viewers.push(entry.session.number);
+                }
+            }
+        }
+        viewers
+    }
+
+    /// The current presence of each of the account's sessions, for those of another account (section
+    /// 3.1.5), or that they are gone from its sight (section 3.2.2).
+    pub async fn show_all(&self, from: &BareJid, to: &BareJid, available: bool) {
+        let nodes = self.nodes_of(from);
+        if !nodes.is_empty() {
+            let ask = PeerRequest::ShowPresence { from: from.clone(), to: to.clone(), available };
+            self.request_from_all(&nodes, &ask, ANSWERED).await;
+        }
+        self.show_all_local(from, to, available).await;
+    }
+
+    /// Presence of the sessions of this node.
+    pub(crate) async fn show_all_local(&self, from: &BareJid, to: &BareJid, available: bool) {
+        // An account that was removed meanwhile blocks nobody any more.
+        let own = self.accounts.find(from).get().await.ok().flatten();
+        for session in self.sessions_of(from) {
+            let _turn = session.presence_lock.lock();
+            let Some(presence) = session.presence() else { continue };
+            let unavailable;
+            let stanza = match available {
+                true => &*presence.stanza,
+                false => {
+                    unavailable = unavailable_from(&session.jid);
+                    &unavailable
+                }
+            };
+            let showing =
+                PresenceBroadcast { stanza, from: &session.jid, own: own.as_deref(), time: self.now() };
+            showing.to_account(to, self);
+        }
+    }
+
+    /// The answer to a probe (sections 4.3.2 and 4.6.6): the whole presence of each of the account's resources; of one
+    /// that is named only that it is there, and who it directed presence to sees that too.
+    pub async fn presences(&self, to: &Jid, prober: &Jid, subscribed: bool) -> Vec<Stanza> {
+        let mut presences = self.local_presences(to, prober, subscribed);
+        let nodes = self.nodes_of(&to.bare());
+        if !nodes.is_empty() {
+            let ask = PeerRequest::Presences { to: to.clone(), from: prober.clone(), subscribed };
+            let told = self.request_from_all(&nodes, &ask, ANSWERED).await;
+            presences.extend(told.into_iter().flat_map(|told| match told {
+                PeerReply::Stanzas(stanzas) => stanzas,
+                _ => Vec::new(),
+            }));
+        }
+        presences
+    }
+
+    pub(crate) fn local_presences(&self, to: &Jid, prober: &Jid, subscribed: bool) -> Vec<Stanza> {
+        let mut sessions = self.sessions_of(&to.bare());
+        sessions.retain(|session| {
+            let info = session.info.load();
+            info.as_deref().is_none_or(|info| !denies(info, &session.jid, Traffic::PresenceOut, prober))
+        });
+        if !to.is_full() {
+            return sessions.iter().filter_map(|s| Some(s.presence()?.stanza.as_ref().clone())).collect();
+        }
+        let is_shown = |session: &Session| match subscribed {
+            true => session.is_available(),
+            false => session.has_directed(prober) || session.has_directed(&prober.to_bare()),
+        };
+        let named = sessions.iter().filter(|session| session.jid == *to && is_shown(session));
+        named.map(|_| Stanza::presence(Type::None).with_from(to.clone())).collect()
+    }
+
+    /// The probes of a session that has become available (section 4.3): it is given the presence of the accounts'
+    /// resources, as far as they let it see them. Waits for room in its mailbox.
+    pub async fn show_contacts(
+        &self,
+        contacts: &[BareJid],
+        viewer: &Session,
+        viewer_info: &AccountInfo,
+    ) -> Put {
+        for contact in contacts {
+            if !self.is_served(contact.domain()) {
+                self.probe(viewer_info, contact);
+            } else if self.show_local_contact(contact, viewer, viewer_info).await == Put::Gone {
+                return Put::Gone;
+            }
+        }
+        self.show_remote_contacts(contacts, viewer).await
+    }
+
+    /// Asks a contact's server for its presence (section 4.3.1).
+    pub fn probe(&self, own: &AccountInfo, contact: &BareJid) {
+        if !own.blocks(&contact.jid()) {
+            self.notify_remote(Stanza::presence(Type::Probe).with_from(own.jid.jid()).with_to(contact.jid()));
+        }
+    }
+
+    /// As far as they are on other nodes.
+    pub(crate) async fn show_remote_contacts(&self, contacts: &[BareJid], viewer: &Session) -> Put {
+        let mut elsewhere: SmallVec<[(NodeId, Vec<BareJid>); 2]> = SmallVec::new();
+        for contact in contacts {
+            for node in self.nodes_of(contact) {
+                let at = elsewhere.iter().position(|(known, _)| *known == node).unwrap_or(elsewhere.len());
+                if at == elsewhere.len() {
+                    elsewhere.push((node, Vec::new()));
+                }
+                if let Some((_, asked)) = elsewhere.get_mut(at) {
+                    asked.push(contact.clone());
+                }
+            }
+        }
+        for (node, contacts) in elsewhere {
+            for contacts in contacts.chunks(ASKED_AT_ONCE) {
+                // They come on the link before the answer does, and half a mailbox has room for them.
+                if viewer.until_room().await == Put::Gone {
+                    return Put::Gone;
+                }
+                let (viewer, jid) = (viewer.id, viewer.jid.clone());
+                let ask = PeerRequest::ShowContacts { viewer, jid, contacts: contacts.to_vec() };
+                self.request_from(node, ask, ANSWERED).await;
+            }
+        }
+        Put::Put
+    }
+
+    async fn show_local_contact(
+        &self,
+        contact: &BareJid,
+        viewer: &Session,
+        viewer_info: &AccountInfo,
+    ) -> Put {
+        for session in self.sessions_of(contact) {
+            if session.id == viewer.id {
+                continue;
+            }
+            let put = viewer.put_when_room(|| {
+                let turn = session.presence_lock.lock();
+                let stanza = self.shown_to(&session, &viewer.jid, viewer_info)?;
+                Some((Arc::new(Delivery::new(stanza, self.now())), turn))
+            });
+            if put.await == Put::Gone {
+                return Put::Gone;
+            }
+        }
+        Put::Put
+    }
+
+    /// A session's presence as a viewer sees it, if it may. Under `session.showing`.
+    pub(crate) fn shown_to(
+        &self,
+        session: &Session,
+        viewer: &Jid,
+        viewer_info: &AccountInfo,
+    ) -> Option<Stanza> {
+        let presence = session.presence()?;
+        let info = session.info.load();
+        let info = info.as_deref().filter(|info| info.shows_presence_to(&viewer_info.jid))?;
+        if denies(info, &session.jid, Traffic::PresenceOut, viewer)
+            || denies(viewer_info, viewer, Traffic::PresenceIn, &session.jid)
+        {
+            return None;
+        }
+        Some(Stanza { to: Some(viewer_info.jid.jid()), ..presence.stanza.as_ref().clone() })
+    }
+}
+
+/// That a resource is gone, in the words of its server.
+pub fn unavailable_from(jid: &Jid) -> Stanza {
+    Stanza::presence(Type::Unavailable).with_from(jid.clone())
+}
+
+/// Whether the lists of `account` deny this presence for its session `own`.
+#[inline]
+fn denies(account: &AccountInfo, own: &Jid, traffic: Traffic, peer: &Jid) -> bool {
+    account.has_filters() && account.denies(own.resource(), traffic, peer)
+}
+
+fn is_bare_of(full: &Jid, bare: &BareJid) -> bool {
+    full.bare_str() == bare.as_str()
+}

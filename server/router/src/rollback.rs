@@ -1,0 +1,42 @@
+//! The database has started a new generation, and may have lost commits (delivery: unique-identifiers).
+
+use std::sync::Arc;
+
+use futures_util::future::try_join_all;
+use meerkat_storage::StoreError;
+
+use crate::Router;
+use crate::federation::Signal;
+use crate::session::{End, Session};
+
+/// Sessions whose account is read at one time.
+const AT_ONCE: usize = 64;
+
+impl Router {
+    /// Reads everything again that the router keeps of the database. It is to be repeated after an error.
+    pub async fn reload_after_rollback(self: &Arc<Self>) -> Result<(), StoreError> {
+        self.accounts.forget_all();
+        for sessions in self.sessions.all().chunks(AT_ONCE) {
+            try_join_all(sessions.iter().map(|session| self.reload_session(session))).await?;
+            self.send_missed_pushes(sessions);
+        }
+        for route in self.routes.all() {
+            let Some(known) = route.account.get() else { continue };
+            let account = self.store.account(&route.address.bare()).await?;
+            let is_same = account.is_some_and(|account| account.number == *known);
+            route.signal(if is_same { Signal::Recheck } else { Signal::End });
+        }
+        Ok(())
+    }
+
+    async fn reload_session(&self, session: &Session) -> Result<(), StoreError> {
+        match self.accounts.find(&session.jid.bare()).get().await? {
+            Some(_) => self.refresh_session(session).await,
+            None if session.end(End::Removed) => {
+                tracing::warn!(jid = %session.jid, "closing a session: the database has lost its account");
+            }
+            None => {}
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,136 @@
+//! IQs that the server itself sends, and their answers, which may come in on any node.
+
+use std::pin::Pin;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::task::{Context, Poll};
+use std::time::Duration;
+
+use ahash::HashMap;
+use cluster::NodeId;
+use parking_lot::Mutex;
+use tokio::sync::oneshot;
+use xmpp_core::{Element, Jid, Kind, Stanza, Type};
+
+use crate::Router;
+use crate::federation::WIRE_VERSION;
+use crate::peers::PeerMessage;
+use crate::session::{Delivery, Put, Session};
+
+/// Requests that may wait for an answer at one time.
+const LIMIT: usize = 65_536;
+const PATIENCE: Duration = Duration::from_secs(30);
+/// An id of the form `PREFIX NODE-NUMBER` names the node that waits for the answer.
+const PREFIX: &str = "meerkat-iq-";
+
+/// The address that was asked, and the id.
+type Key = (Jid, Arc<str>);
+
+#[derive(Default)]
+pub(crate) struct ServerIqs {
+    next: AtomicU64,
+    waiting: Mutex<HashMap<Key, oneshot::Sender<Stanza>>>,
+}
+
+/// Resolves to the answer. Nobody waits for that once this is dropped.
+pub struct ExpectedAnswer {
+    iqs: Arc<ServerIqs>,
+    key: Key,
+    answer: oneshot::Receiver<Stanza>,
+}
+
+impl ServerIqs {
+    fn expect(self: &Arc<Self>, whom: &Jid, id: String) -> Option<ExpectedAnswer> {
+        let mut waiting = self.waiting.lock();
+        if waiting.len() >= LIMIT {
+            return None;
+        }
+        let (key, (sender, answer)): (Key, _) = ((whom.clone(), id.into()), oneshot::channel());
+        waiting.insert(key.clone(), sender);
+        Some(ExpectedAnswer { iqs: self.clone(), key, answer })
+    }
+
+    /// Gives an answer to whoever waits for it on this node.
+    pub(crate) fn answer(&self, stanza: &Stanza) {
+        let key = stanza.from.clone().zip(stanza.id.clone());
+        if let Some(waiting) = key.and_then(|key| self.waiting.lock().remove(&key)) {
+            let _ = waiting.send(stanza.clone());
+        }
+    }
+}
+
+impl ExpectedAnswer {
+    /// The id that the request is to have.
+    pub fn id(&self) -> &str {
+        &self.key.1
+    }
+
+    /// `None`: no answer within 30 seconds. An error is an answer.
+    pub async fn in_time(self) -> Option<Stanza> {
+        tokio::time::timeout(PATIENCE, self).await.ok().flatten()
+    }
+}
+
+impl Future for ExpectedAnswer {
+    type Output = Option<Stanza>;
+
+    fn poll(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Option<Stanza>> {
+        Pin::new(&mut self.answer).poll(context).map(Result::ok)
+    }
+}
+
+impl Drop for ExpectedAnswer {
+    fn drop(&mut self) {
+        self.iqs.waiting.lock().remove(&self.key);
+    }
+}
+
+impl Router {
+    /// Asks a client of this node. `None`: no answer in time, or it is gone.
+    pub async fn ask(
+        self: &Arc<Self>,
+        session: &Arc<Session>,
+        from: Jid,
+        type_: Type,
+        query: &Element,
+    ) -> Option<Stanza> {
+        let id = format!("q{}", self.server_iqs.next.fetch_add(1, Ordering::Relaxed));
+        let answer = self.server_iqs.expect(&session.jid, id)?;
+        let iq =
+            Stanza::iq(type_, answer.id()).with_from(from).with_to(session.jid.clone()).with_child(query);
+        match session.put(Arc::new(Delivery::new(iq, self.now()))) {
+            Put::Put => answer.in_time().await,
+            Put::Gone | Put::Full => None,
+        }
+    }
+
+    /// Sends an IQ get or set in the name of its `from`, on the way of everybody's, and waits for the answer.
+    pub async fn send_and_wait(self: &Arc<Self>, iq: Stanza) -> Option<Stanza> {
+        let answer = self.expect_answer(iq.to.as_ref()?)?;
+        Box::pin(self.send(iq.with_id(answer.id()))).await;
+        answer.in_time().await
+    }
+
+    /// `None`: too many requests wait. No process gives an id that an earlier one gave, whose answer may come late.
+    pub fn expect_answer(&self, whom: &Jid) -> Option<ExpectedAnswer> {
+        self.server_iqs
+            .expect(whom, format!("{PREFIX}{}-{}", self.node.0, self.cluster.next_session().number))
+    }
+
+    /// Brings the answer to a request of `expect_answer` to its node. False for every other stanza.
+    pub(crate) fn take_answer(&self, stanza: &Stanza) -> bool {
+        if stanza.kind != Kind::Iq || !matches!(stanza.type_, Type::Result | Type::Error) {
+            return false;
+        }
+        let node =
+            stanza.id.as_deref().and_then(|id| id.strip_prefix(PREFIX)?.split_once('-')?.0.parse().ok());
+        match node.map(NodeId) {
+            None => return false,
+            Some(node) if node == self.node || self.cluster.version() < WIRE_VERSION => {
+                self.server_iqs.answer(stanza)
+            }
+            Some(node) => _ = self.send_or_queue(node, &PeerMessage::IqAnswer { stanza: stanza.clone() }),
+        }
+        true
+    }
+}

@@ -1,0 +1,157 @@
+//! Services at `LABEL.DOMAIN`, and what the router does for one that takes whole stanzas.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+use cluster::{EncodedMessage, NodeId};
+use meerkat_storage::in_doubt::Outcome;
+use meerkat_storage::{MessageId, StoreError};
+use xmpp_core::{Jid, Kind, Stanza, StanzaError};
+
+use crate::commit::Pending;
+use crate::federation::WIRE_VERSION;
+use crate::hooks::registry::Service;
+use crate::hooks::{RoutedStanza, Sender, Verdict};
+use crate::message::unavailable;
+use crate::peers::PeerMessage;
+use crate::session::Session;
+use crate::{Handled, Router, in_doubt, until_handled, wait};
+
+/// A stanza that a service decides later. `h` does not count it until then (delivery: handled-once).
+pub struct Undecided(Box<RoutedStanza>);
+
+impl Undecided {
+    /// The service decides the stanzas of one lane in their order. `None`: its client will send it again.
+    pub async fn begin(routed: RoutedStanza, lane: u32) -> Option<Undecided> {
+        if let Some(session) = routed.session() {
+            if !session.inbound.is_in_lane(lane) {
+                session.inbound.change_lane(lane).await;
+            }
+            if session.inbound.is_abandoned() {
+                return None;
+            }
+            session.inbound.begin(routed.stanza.payload.len_bytes());
+        }
+        Some(Undecided(Box::new(routed)))
+    }
+
+    pub fn session(&self) -> Option<&Arc<Session>> {
+        self.0.session()
+    }
+
+    pub fn decide(self, refusal: Option<StanzaError>, router: &Arc<Router>) {
+        refusal.inspect(|error| _ = router.refuse(&self.0, error));
+        if let Some(session) = self.0.session() {
+            router.metrics.routed(self.0.came.elapsed());
+            session.inbound.finish(self.0.stanza.payload.len_bytes());
+        }
+    }
+}
+
+impl Router {
+    /// The service that stands at an address, and its domain.
+    pub(crate) fn service<'a>(&self, name: &'a str) -> Option<(&Service, &'a str)> {
+        let (label, domain) = name.split_once('.')?;
+        let service = self.modules().services.get(label)?;
+        // A served domain or a component of that name goes before it.
+        (self.is_served(domain) && !self.is_served(name) && !self.is_component(name))
+            .then_some((service, domain))
+    }
+
+    pub fn has_rooms_at(&self, domain: &str) -> bool {
+        self.service(domain).is_some_and(|(service, _)| service.has_rooms)
+    }
+
+    pub(crate) async fn to_service(
+        self: &Arc<Self>,
+        service: &Service,
+        mut routed: RoutedStanza,
+        to: Jid,
+    ) -> Handled {
+        match (routed.stanza.kind, self.modules().rooms.as_ref().filter(|_| service.has_rooms)) {
+            _ if self.take_answer(&routed.stanza) => Handled::Now,
+            (_, Some(rooms)) => rooms.on_stanza(routed, self).await,
+            (Kind::Iq, _) if to.is_domain() => self.iq(routed, to).await,
+            (Kind::Presence, _) => Handled::Now,
+            (Kind::Iq | Kind::Message, _) => {
+                let verdict = match service.message.as_ref().filter(|_| to.is_domain()) {
+                    Some(hook) => hook.on_received(&mut routed, self).get().await,
+                    None => Verdict::Pass,
+                };
+                self.apply_verdict(
+                    &routed,
+                    if let Verdict::Pass = verdict { Verdict::Refuse(unavailable()) } else { verdict },
+                )
+            }
+        }
+    }
+
+    /// A service has decided a stanza. Its sender's archive and other sessions get it as they get any.
+    pub async fn finish(self: &Arc<Self>, routed: RoutedStanza, refusal: Option<StanzaError>) -> Handled {
+        match refusal {
+            Some(error) => self.archive_for_sender(routed, Verdict::Refuse(error)).await,
+            None if routed.stanza.kind == Kind::Message => self.commit(Pending::for_copies(routed)).await,
+            None => Handled::Now,
+        }
+    }
+
+    /// As [`Router::send`]. Returns when the stanza is saved, passed on or refused.
+    pub async fn send_until_handled(self: &Arc<Self>, stanza: Stanza) -> Result<(), StanzaError> {
+        Box::pin(until_handled(|sender| self.receive(self.begin(stanza, sender)))).await
+    }
+
+    /// The *received* hooks and the save of a message for an account of ours, which the caller delivers. Gives it as the
+    /// account is to see it, and its id if it was saved.
+    pub async fn save_for_recipient(
+        self: &Arc<Self>,
+        stanza: Stanza,
+        to: &Jid,
+    ) -> Result<(Stanza, Option<MessageId>), StanzaError> {
+        let mut routed = self.begin(stanza.with_to(to.clone()), Sender::Server);
+        routed.recipient = self.accounts.find(&to.bare()).get().await.map_err(|_| wait())?;
+        for (_, hook) in &self.modules().received {
+            match hook.on_received(&mut routed, self).get().await {
+                Verdict::Pass => {}
+                Verdict::Refuse(error) => return Err(error),
+                Verdict::Done | Verdict::Drop => return Err(unavailable()),
+            }
+        }
+        let stanza = routed.stanza.clone();
+        let owner = routed.recipients().copied();
+        let Some((owner, draft)) = owner.zip(Pending::new(routed, to.clone()).draft()) else {
+            return Ok((stanza, None));
+        };
+        let id = match self.store.save(vec![draft]).await {
+            Ok(mut ids) => ids.pop().ok_or_else(wait)?,
+            Err(StoreError::InDoubt(doubt)) => {
+                let (router, recipient) = (self.clone(), to.bare());
+                tokio::spawn(async move {
+                    if let Outcome::Committed(_) = doubt.outcome().await {
+                        router.deliver_original(&recipient);
+                    }
+                });
+                return Err(in_doubt());
+            }
+            Err(_) => return Err(wait()),
+        };
+        match self.shows_id(owner.role.archived) {
+            true => Ok((self.with_stanza_id(&stanza, &to.bare(), owner.account, id), Some(id))),
+            false => Ok((stanza, Some(id))),
+        }
+    }
+
+    /// False: the link does not take it now. Rooms keep what they have to say, and need no retry queue.
+    pub fn send_to_rooms(&self, node: NodeId, message: Bytes) -> bool {
+        self.send_once(node, PeerMessage::Rooms(message))
+    }
+
+    /// As [`Router::send_to_rooms`]. Events that are not taken are made up for by a read.
+    pub fn send_to_pubsub(&self, node: NodeId, message: Bytes) -> bool {
+        self.cluster.version() >= WIRE_VERSION && self.send_once(node, PeerMessage::Pubsub(message))
+    }
+
+    fn send_once(&self, node: NodeId, message: PeerMessage) -> bool {
+        let bytes = message.encode(self.cluster.version(), self.cluster.this_node().1.0);
+        self.cluster.send(node, EncodedMessage(bytes)).is_ok()
+    }
+}

@@ -1,0 +1,64 @@
+//! A sorted set of message ids. They come almost always in rising order, which makes it a queue.
+
+use std::collections::VecDeque;
+
+use meerkat_storage::MessageId;
+
+#[derive(Default)]
+pub struct Ids(VecDeque<MessageId>);
+
+impl Ids {
+    /// True when it was not there.
+    pub fn insert(&mut self, id: MessageId) -> bool {
+        if self.0.back().is_none_or(|last| *last < id) {
+            self.0.push_back(id);
+            return true;
+        }
+        match self.0.binary_search(&id) {
+            Ok(_) => false,
+            Err(at) => {
+                self.0.insert(at, id);
+                true
+            }
+        }
+    }
+
+    /// Of ids that are sorted.
+    pub fn of(mut ids: Vec<MessageId>) -> Ids {
+        ids.sort_unstable();
+        ids.dedup();
+        Ids(ids.into())
+    }
+
+    pub fn contains(&self, id: MessageId) -> bool {
+        self.0.back().is_some_and(|last| id <= *last) && self.0.binary_search(&id).is_ok()
+    }
+
+    /// True when it was there.
+    pub fn remove(&mut self, id: MessageId) -> bool {
+        if self.0.front() == Some(&id) {
+            self.0.pop_front();
+            return true;
+        }
+        match self.0.binary_search(&id) {
+            Ok(at) => self.0.remove(at).is_some(),
+            Err(_) => false,
+        }
+    }
+
+    pub fn all(&self) -> Vec<MessageId> {
+        self.0.iter().copied().collect()
+    }
+
+    /// Of more than `limit` ids the smallest are forgotten: is this one smaller than all that are left?
+    pub fn may_have_forgotten(&self, id: MessageId, limit: usize) -> bool {
+        self.0.len() >= limit && self.0.front().is_some_and(|first| id < *first)
+    }
+
+    /// Forgets the smallest ids until `limit` are left.
+    pub fn keep_last(&mut self, limit: usize) {
+        while self.0.len() > limit {
+            self.0.pop_front();
+        }
+    }
+}

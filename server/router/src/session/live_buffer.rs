@@ -1,0 +1,45 @@
+//! New stanzas for a session while others are to come first: its backlog, or what its former node forwards.
+
+use std::sync::Arc;
+
+use meerkat_storage::MessageId;
+
+use super::{Delivery, Full};
+
+#[derive(Default)]
+pub struct LiveBuffer {
+    deliveries: Vec<Arc<Delivery>>,
+    bytes: usize,
+}
+
+impl LiveBuffer {
+    /// One more, or which of the bounds is reached. The first one may be of any size, as in a mailbox.
+    pub fn push(&mut self, delivery: &Arc<Delivery>, stanzas: usize, bytes: usize) -> Result<(), Full> {
+        let with_it = self.bytes + delivery.bytes as usize;
+        if self.deliveries.len() >= stanzas {
+            return Err(Full::Stanzas);
+        }
+        if with_it > bytes && !self.deliveries.is_empty() {
+            return Err(Full::Bytes);
+        }
+        self.bytes = with_it;
+        self.deliveries.push(delivery.clone());
+        Ok(())
+    }
+
+    /// It comes by another way.
+    pub fn remove(&mut self, id: MessageId) {
+        if let Some(at) = self.deliveries.iter().position(|delivery| delivery.saved == Some(id)) {
+            self.bytes -= self.deliveries.remove(at).bytes as usize;
+        }
+    }
+}
+
+impl IntoIterator for LiveBuffer {
+    type Item = Arc<Delivery>;
+    type IntoIter = std::vec::IntoIter<Arc<Delivery>>;
+
+    fn into_iter(self) -> Self::IntoIter {
+        self.deliveries.into_iter()
+    }
+}

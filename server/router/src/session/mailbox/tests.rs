@@ -1,0 +1,95 @@
+use std::time::Duration;
+
+use meerkat_base::testing::settle;
+use xmpp_core::Stanza;
+
+use super::*;
+use crate::session::testing::bare_session;
+
+fn message() -> Arc<Delivery> {
+    Arc::new(Delivery::new(Stanza::message(xmpp_core::Type::Chat), 0))
+}
+
+/// Messages of no content weigh little: stanzas are the bound here.
+fn filled(stanzas: usize) -> Arc<Session> {
+    let session = bare_session("romeo@example.com/orchard");
+    (0..stanzas).for_each(|_| assert_eq!(session.put(message()), Put::Put));
+    session
+}
+
+#[tokio::test]
+async fn a_full_mailbox_ends_the_session_and_takes_nothing_more() {
+    let session = filled(4096);
+    assert_eq!(session.put(message()), Put::Full);
+    assert_eq!(session.ended(), Some(End::Slow(Full::Stanzas)));
+    assert_eq!(session.put(message()), Put::Gone);
+    assert_eq!(std::iter::from_fn(|| session.take()).count(), 4096);
+}
+
+#[tokio::test(start_paused = true)]
+async fn who_waits_for_room_goes_on_when_half_is_free_or_the_session_ends() {
+    for ends in [false, true] {
+        let session = filled(2049);
+        let waiting = tokio::spawn({
+            let session = session.clone();
+            async move { session.put_waiting(message()).await }
+        });
+        settle().await;
+        assert!(!waiting.is_finished());
+        let expected = match ends {
+            true => {
+                session.end(End::Closed);
+                Put::Gone
+            }
+            false => {
+                session.unqueued(&session.take().expect("a stanza"));
+                Put::Put
+            }
+        };
+        let put = tokio::time::timeout(Duration::from_secs(1), waiting).await;
+        assert_eq!(put.expect("it was told").expect("a task"), expected);
+        assert_eq!(session.queued_stanzas(), 2049);
+    }
+}
+
+#[tokio::test]
+async fn the_task_is_woken_once_for_what_it_finds_at_once_and_again_behind_it() {
+    let session = filled(2);
+    session.wake.notified().await;
+    while session.take().is_some() {}
+    assert_eq!(session.put(message()), Put::Put);
+    session.wake.notified().await;
+}
+
+/// Peer messages of what waits come from behind a partition while it is read from the store.
+#[tokio::test]
+async fn what_came_during_a_long_backlog_and_was_part_of_it_is_given_once() {
+    let session = bare_session("romeo@example.com/orchard");
+    let saved =
+        |id| Arc::new(Delivery::saved(Stanza::message(xmpp_core::Type::Chat), 0, Some(MessageId(id))));
+    assert!(session.begin_backlog());
+    (1..=100).for_each(|id| assert_eq!(session.put(saved(id)), Put::Put));
+    let mut taken = Vec::new();
+    let mut take_all = || {
+        while let Some(delivery) = session.take() {
+            session.unqueued(&delivery);
+            taken.extend(delivery.saved.filter(|id| session.release(*id)));
+        }
+    };
+    // The 100th is not in the store: somebody else has taken it.
+    for id in (1..100).chain(101..=3000) {
+        assert_eq!(session.put_waiting(saved(id)).await, Put::Put);
+        take_all();
+    }
+    assert!(session.end_backlog());
+    take_all();
+    let expected: Vec<u64> = (1..100).chain(101..=3000).chain([100]).collect();
+    assert_eq!(taken.iter().map(|id| id.0).collect::<Vec<_>>(), expected);
+}
+
+#[tokio::test]
+async fn what_a_burst_took_is_given_back() {
+    let session = filled(1000);
+    while session.take().is_some() {}
+    assert!(session.state.lock().queue.capacity() <= KEPT_CAPACITY);
+}

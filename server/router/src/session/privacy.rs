@@ -1,0 +1,48 @@
+//! The block list and the privacy lists of an account, as they apply to one of its sessions (XEP-0016, XEP-0191).
+
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+
+use xmpp_core::Stanza;
+
+use super::{HAS_PRIVACY_LISTS, Session, State};
+use crate::account_cache::AccountInfo;
+use crate::account_cache::privacy::Traffic;
+
+impl Session {
+    /// Whether the block list, or the privacy list of this session, denies an incoming stanza.
+    pub fn denies(&self, stanza: &Stanza) -> bool {
+        let info = self.info.load();
+        let (Some(info), Some(from)) = (info.as_deref(), &stanza.from) else { return false };
+        info.has_filters() && info.denies(self.jid.resource(), Traffic::inbound(stanza), from)
+    }
+
+    /// As `denies`, for a stanza that was already checked against the block list. Only tests a flag if the account has
+    /// no privacy lists.
+    #[inline]
+    pub fn privacy_list_denies(&self, stanza: &Stanza) -> bool {
+        self.flags.load(Ordering::Relaxed) & HAS_PRIVACY_LISTS != 0 && self.denies(stanza)
+    }
+
+    /// Whether its presence has yet to be adjusted to changed privacy lists.
+    pub fn has_privacy_change(&self) -> bool {
+        self.state.lock().before_privacy_change.is_some()
+    }
+
+    /// Returns the account as it was before that change. The caller adjusts the presence.
+    pub fn take_privacy_change(&self) -> Option<Arc<AccountInfo>> {
+        self.state.lock().before_privacy_change.take()
+    }
+
+    /// Called before `now` replaces the session's account.
+    pub(super) fn record_privacy(&self, state: &mut State, now: &AccountInfo) {
+        match now.privacy {
+            Some(_) => self.flags.fetch_or(HAS_PRIVACY_LISTS, Ordering::Relaxed),
+            None => self.flags.fetch_and(!HAS_PRIVACY_LISTS, Ordering::Relaxed),
+        };
+        if state.presence.is_some() && state.before_privacy_change.is_none() {
+            state.before_privacy_change =
+                self.info.load_full().filter(|before| before.privacy != now.privacy);
+        }
+    }
+}

@@ -1,0 +1,264 @@
+//! Many accounts at once, from CSV: a row is `jid,password` or `user,domain,password`; or `user,domain,password,keys` in a
+//! list that has keys of another server.
+
+pub mod credentials;
+pub mod rows;
+pub mod table;
+
+use std::collections::{BTreeMap, HashSet};
+use std::sync::Arc;
+
+use futures_util::future::join_all;
+use tokio::task::{JoinError, JoinSet};
+use xmpp_core::BareJid;
+use xmpp_core::sasl::{PreparedPassword, ScramHash, ScramSecret};
+
+use super::secrets::{self, KeyPolicy};
+use super::{Directory, DirectoryError};
+use crate::accounts::hashing::Passwords;
+use credentials::KeysError;
+use rows::{Row, Rows};
+
+/// Rows whose keys are derived in one job.
+const TOGETHER: usize = 8;
+
+/// What became of an import. Every row was tried.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct Imported {
+    pub created: usize,
+    /// In the order of their lines.
+    pub refused: Vec<Refused>,
+    /// How many of the new accounts have no keys for a hash that their domain offers: who chooses it cannot log in.
+    pub without_keys: BTreeMap<ScramHash, usize>,
+}
+
+/// A row that made no account.
+#[derive(Debug, PartialEq, Eq)]
+pub struct Refused {
+    /// Where the row begins, counted from 1.
+    pub line: usize,
+    pub why: RowError,
+}
+
+#[derive(Debug, PartialEq, Eq)]
+pub enum RowError {
+    /// It has another number of fields than two or three.
+    Fields(usize),
+    /// A quote that does not end, or text behind one.
+    Quotes,
+    /// Its keys are none that can be used.
+    Keys(KeysError),
+    Account(DirectoryError),
+}
+
+/// A part of a list, as `ListParts` cuts it.
+pub struct ListPart<'t> {
+    pub csv: &'t str,
+    /// Where it begins in the list, from 1.
+    pub first_line: usize,
+    /// Its rows are `user,domain,password,keys`. An account without a domain has its whole address in the first field.
+    pub has_keys: bool,
+}
+
+struct ListedRow {
+    line: usize,
+    account: Result<ListedAccount, RowError>,
+}
+
+struct ListedAccount {
+    jid: BareJid,
+    password: String,
+    /// Or nothing.
+    keys: String,
+}
+
+/// An account that can be made, and what its keys come from.
+struct NewAccount {
+    jid: BareJid,
+    policy: KeyPolicy,
+    source: KeySource,
+}
+
+enum KeySource {
+    Password(PreparedPassword),
+    Keys(Vec<ScramSecret>),
+}
+
+/// An account that is to be written.
+struct KeyedAccount {
+    jid: BareJid,
+    secrets: Vec<ScramSecret>,
+    without_keys: Vec<ScramHash>,
+}
+
+/// What became of a row: what the account that was made has no keys for.
+type RowOutcome = Result<Vec<ScramHash>, RowError>;
+
+/// Where the keys of imported accounts are derived: on every processor, and by itself, so that nobody who logs in waits
+/// behind an import.
+pub(super) struct ImportThreads {
+    processors: usize,
+    threads: Passwords,
+}
+
+impl ImportThreads {
+    pub fn new() -> ImportThreads {
+        let processors = std::thread::available_parallelism().map_or(1, |count| count.get());
+        // Each import has a few jobs for each processor, and imports are as many as connections to the control socket.
+        ImportThreads { processors, threads: Passwords::new(processors, usize::MAX) }
+    }
+}
+
+impl Directory {
+    /// Imports a list that has no keys.
+    pub async fn import(self: &Arc<Self>, csv: &str) -> Imported {
+        self.import_part(ListPart { csv, first_line: 1, has_keys: false }).await
+    }
+
+    pub async fn import_part(self: &Arc<Self>, part: ListPart<'_>) -> Imported {
+        let mut imported = Imported::default();
+        let rows = Rows::new(part.csv, part.first_line);
+        let mut left: Vec<ListedRow> = rows.map(|row| self.read_row(row, part.has_keys)).collect();
+        // Rows are written side by side. One that repeats an address waits: the account is the first one's.
+        while !left.is_empty() {
+            let mut seen = HashSet::new();
+            let (first, again) = left.into_iter().partition(|row| match &row.account {
+                Ok(account) => seen.insert(account.jid.clone()),
+                Err(_) => true,
+            });
+            self.import_rows(first, &mut imported).await;
+            left = again;
+        }
+        imported.refused.sort_by_key(|refused| refused.line);
+        imported
+    }
+
+    async fn import_rows(self: &Arc<Self>, rows: Vec<ListedRow>, imported: &mut Imported) {
+        let mut under_way = JoinSet::new();
+        let mut rows = rows.into_iter();
+        loop {
+            let some: Vec<ListedRow> = rows.by_ref().take(TOGETHER).collect();
+            if some.is_empty() {
+                break;
+            }
+            // While each processor derives keys, the accounts of the jobs before are written.
+            if under_way.len() >= 2 * self.import_threads.processors {
+                imported.note(under_way.join_next().await);
+            }
+            let this = self.clone();
+            under_way.spawn(async move {
+                let lines: Vec<usize> = some.iter().map(|row| row.line).collect();
+                lines.into_iter().zip(this.import_together(some).await).collect()
+            });
+        }
+        while !under_way.is_empty() {
+            imported.note(under_way.join_next().await);
+        }
+    }
+
+    async fn import_together(&self, rows: Vec<ListedRow>) -> Vec<RowOutcome> {
+        let rows = join_all(rows.into_iter().map(|row| self.check(row))).await;
+        let count = rows.len();
+        let Ok(rows) = self.import_threads.threads.run(move || derived(rows)).await else {
+            return (0..count).map(|_| Err(RowError::Account(DirectoryError::Busy))).collect();
+        };
+        let written = rows.into_iter().map(|row| async move {
+            let KeyedAccount { jid, secrets, without_keys } = row?;
+            self.insert(&jid, secrets).await.map_err(RowError::Account)?;
+            Ok(without_keys)
+        });
+        join_all(written).await
+    }
+
+    fn read_row(&self, row: Row, has_keys: bool) -> ListedRow {
+        let account = row.fields.and_then(|fields| {
+            let (jid, password, keys) = match (has_keys, fields.as_slice()) {
+                (false, [jid, password]) => (parse(jid)?, password, ""),
+                (false, [user, domain, password]) => (self.join(user, domain)?, password, ""),
+                (true, [jid, domain, password, keys]) if domain.trim().is_empty() => {
+                    (parse(jid)?, password, keys.trim())
+                }
+                (true, [user, domain, password, keys]) => (self.join(user, domain)?, password, keys.trim()),
+                (_, other) => return Err(RowError::Fields(other.len())),
+            };
+            Ok(ListedAccount { jid, password: password.clone(), keys: keys.to_owned() })
+        });
+        ListedRow { line: row.line, account }
+    }
+
+    async fn check(&self, row: ListedRow) -> Result<NewAccount, RowError> {
+        let ListedAccount { jid, password, keys } = row.account?;
+        let policy = self.check_new(&jid).await.map_err(RowError::Account)?;
+        let source = match &*keys {
+            "" => {
+                let prepared = PreparedPassword::new(&password);
+                KeySource::Password(prepared.map_err(|_| RowError::Account(DirectoryError::BadPassword))?)
+            }
+            keys => KeySource::Keys(credentials::parse(keys).map_err(RowError::Keys)?),
+        };
+        Ok(NewAccount { jid, policy, source })
+    }
+
+    fn join(&self, user: &str, domain: &str) -> Result<BareJid, RowError> {
+        self.address(user.trim(), domain.trim()).map_err(RowError::Account)
+    }
+}
+
+fn parse(jid: &str) -> Result<BareJid, RowError> {
+    let no_address = |_| RowError::Account(DirectoryError::NoAddress(jid.to_owned()));
+    BareJid::parse(jid.trim()).map_err(no_address)
+}
+
+fn derived(rows: Vec<Result<NewAccount, RowError>>) -> Vec<Result<KeyedAccount, RowError>> {
+    let passwords = rows.iter().flatten().filter_map(|new| match &new.source {
+        KeySource::Password(password) => Some((&new.policy, password)),
+        KeySource::Keys(_) => None,
+    });
+    let mut of_passwords = secrets::derive_all(&passwords.collect::<Vec<_>>()).into_iter();
+    let derived = rows.into_iter().map(|row| {
+        let NewAccount { jid, policy, source } = row?;
+        let secrets = match source {
+            KeySource::Password(_) => of_passwords.next().unwrap_or_default(),
+            KeySource::Keys(secrets) => secrets,
+        };
+        let without_keys = policy.without_keys(&secrets);
+        Ok(KeyedAccount { jid, secrets, without_keys })
+    });
+    derived.collect()
+}
+
+impl Imported {
+    /// Nobody aborts a job's task, and none panics.
+    fn note(&mut self, tried: Option<Result<Vec<(usize, RowOutcome)>, JoinError>>) {
+        let Some(Ok(tried)) = tried else { return };
+        for (line, tried) in tried {
+            match tried {
+                Ok(without_keys) => {
+                    self.created += 1;
+                    without_keys
+                        .into_iter()
+                        .for_each(|hash| *self.without_keys.entry(hash).or_default() += 1);
+                }
+                Err(why) => self.refused.push(Refused { line, why }),
+            }
+        }
+    }
+}
+
+impl std::fmt::Display for RowError {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self {
+            RowError::Fields(count) => {
+                write!(f, "a row is jid,password or user,domain,password; this one has {count} fields")
+            }
+            RowError::Quotes => f.write_str("a quoted field ends with a quote, behind which a comma follows"),
+            RowError::Keys(error) => error.fmt(f),
+            // What is in the wrong column may be a password.
+            RowError::Account(DirectoryError::NoAddress(_)) => f.write_str("its address is none"),
+            RowError::Account(DirectoryError::NotServed(_)) => {
+                f.write_str("this server does not serve its domain")
+            }
+            RowError::Account(error) => error.fmt(f),
+        }
+    }
+}

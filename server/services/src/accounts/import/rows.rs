@@ -1,0 +1,199 @@
+//! Rows of CSV (RFC 4180), each with the line where it begins.
+
+use super::RowError;
+
+/// One row, and where it begins.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) struct Row {
+    pub line: usize,
+    pub fields: Result<Vec<String>, RowError>,
+}
+
+/// Splits text into rows. Empty lines are passed over, and a first line that only names the fields.
+#[derive(Clone, Copy)]
+pub(crate) struct Rows<'t> {
+    rest: &'t str,
+    line: usize,
+}
+
+impl<'t> Rows<'t> {
+    pub fn new(text: &'t str, first_line: usize) -> Rows<'t> {
+        Rows { rest: text.trim_start_matches('\u{feff}'), line: first_line }
+    }
+}
+
+impl Iterator for Rows<'_> {
+    type Item = Row;
+
+    fn next(&mut self) -> Option<Row> {
+        while !self.rest.is_empty() {
+            let line = self.line;
+            let (fields, behind) = match take_row(self.rest, ',') {
+                Ok((fields, behind)) => (Ok(fields), behind),
+                // Whatever went wrong, the next line gets its chance.
+                Err(error) => (Err(error), self.rest.split_once('\n').map_or("", |(_, behind)| behind)),
+            };
+            let taken = &self.rest[..self.rest.len() - behind.len()];
+            self.line += taken.matches('\n').count();
+            self.rest = behind;
+            let is_header = line == 1 && fields.as_ref().is_ok_and(|fields| names_fields(fields));
+            if !taken.trim().is_empty() && !is_header {
+                return Some(Row { line, fields });
+            }
+        }
+        None
+    }
+}
+
+/// What is left of a file, cut between rows, so that an import can be sent and watched part by part.
+pub struct ListParts<'t>(Rows<'t>);
+
+impl<'t> ListParts<'t> {
+    pub fn new(csv: &'t str) -> ListParts<'t> {
+        ListParts(Rows::new(csv, 1))
+    }
+
+    /// The next rows, at most so many bytes of them, and the line where they begin. A row that is longer comes alone.
+    pub fn take(&mut self, bytes: usize) -> Option<(usize, &'t str)> {
+        let Rows { rest, line } = self.0;
+        let mut taken = 0;
+        loop {
+            let before = self.0;
+            self.0.next();
+            let longer = rest.len() - self.0.rest.len();
+            if longer == taken {
+                break;
+            }
+            if longer > bytes && taken > 0 {
+                self.0 = before;
+                break;
+            }
+            taken = longer;
+        }
+        (taken > 0).then(|| (line, &rest[..taken]))
+    }
+}
+
+fn names_fields(fields: &[String]) -> bool {
+    let names: Vec<&str> = fields.iter().map(|field| field.trim()).collect();
+    matches!(names.as_slice(), ["jid", "password"] | ["user", "domain", "password"])
+}
+
+/// A field as it was written.
+pub(crate) struct Cell {
+    pub text: String,
+    pub is_quoted: bool,
+}
+
+/// The fields of the first row, and what is behind its line break.
+pub(crate) fn take_row(text: &str, separator: char) -> Result<(Vec<String>, &str), RowError> {
+    let (cells, behind) = take_cells(text, separator)?;
+    Ok((cells.into_iter().map(|cell| cell.text).collect(), behind))
+}
+
+pub(crate) fn take_cells(text: &str, separator: char) -> Result<(Vec<Cell>, &str), RowError> {
+    let mut fields = Vec::new();
+    let mut rest = text;
+    loop {
+        let (field, behind) = take_field(rest, separator)?;
+        fields.push(field);
+        let line_end = behind.strip_prefix("\r\n").or_else(|| behind.strip_prefix('\n'));
+        match (behind.strip_prefix(separator), line_end) {
+            (Some(behind), _) => rest = behind,
+            (None, Some(behind)) => return Ok((fields, behind)),
+            (None, None) if behind.is_empty() => return Ok((fields, behind)),
+            (None, None) => return Err(RowError::Quotes),
+        }
+    }
+}
+
+/// One field, and what is behind it, from its separator or line break on.
+fn take_field(text: &str, separator: char) -> Result<(Cell, &str), RowError> {
+    // People type spaces around a quoted field.
+    let is_padding = |char: char| char.is_whitespace() && ![separator, '\r', '\n'].contains(&char);
+    let Some(mut quoted) = text.trim_start_matches(is_padding).strip_prefix('"') else {
+        let end = text.find([separator, '\n']).unwrap_or(text.len());
+        let end = if text[..end].ends_with('\r') { end - 1 } else { end };
+        return Ok((Cell { text: text[..end].to_owned(), is_quoted: false }, &text[end..]));
+    };
+    let mut field = String::new();
+    loop {
+        let (part, behind) = quoted.split_once('"').ok_or(RowError::Quotes)?;
+        field.push_str(part);
+        match behind.strip_prefix('"') {
+            Some(more) => {
+                field.push('"');
+                quoted = more;
+            }
+            None => {
+                return Ok((Cell { text: field, is_quoted: true }, behind.trim_start_matches(is_padding)));
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn rows(text: &str) -> Vec<(usize, Result<Vec<String>, RowError>)> {
+        Rows::new(text, 1).map(|row| (row.line, row.fields)).collect()
+    }
+
+    fn fields<const N: usize>(fields: [&str; N]) -> Result<Vec<String>, RowError> {
+        Ok(fields.map(str::to_owned).to_vec())
+    }
+
+    #[test]
+    fn both_kinds_of_rows() {
+        let text = "romeo@localhost,wherefore\r\njuliet,localhost,art thou";
+        let expected = vec![
+            (1, fields(["romeo@localhost", "wherefore"])),
+            (2, fields(["juliet", "localhost", "art thou"])),
+        ];
+        assert_eq!(rows(text), expected);
+    }
+
+    #[test]
+    fn a_header_and_empty_lines_are_no_rows() {
+        assert_eq!(rows("\u{feff}user,domain,password\n\n  \na@b,c\n"), [(4, fields(["a@b", "c"]))]);
+        assert_eq!(rows("a@b,c\njid,password\n").len(), 2);
+        assert_eq!(rows(""), []);
+    }
+
+    #[test]
+    fn quotes_hide_commas_line_breaks_and_quotes() {
+        let text = "a@b,\"1,\"\"2\"\"\n3\"\nc@d,e\"f";
+        assert_eq!(rows(text), [(1, fields(["a@b", "1,\"2\"\n3"])), (3, fields(["c@d", "e\"f"]))]);
+    }
+
+    #[test]
+    fn a_bad_quote_costs_its_line_alone() {
+        let text = "a@b,\"open\nc@d,e\nf@g,\"h\"i\nj@k,l";
+        let expected = vec![
+            (1, Err(RowError::Quotes)),
+            (2, fields(["c@d", "e"])),
+            (3, Err(RowError::Quotes)),
+            (4, fields(["j@k", "l"])),
+        ];
+        assert_eq!(rows(text), expected);
+    }
+
+    fn parts(text: &str, bytes: usize) -> Vec<(usize, &str)> {
+        let mut left = ListParts::new(text);
+        std::iter::from_fn(|| left.take(bytes)).collect()
+    }
+
+    #[test]
+    fn parts_are_cut_between_rows() {
+        let text = "jid,password\na@b,\"1\n2\"\nc@d,e\"f\ng@h,\"open\ni@j,k";
+        let expected = [(1, "jid,password\na@b,\"1\n2\"\nc@d,e\"f\n"), (5, "g@h,\"open\ni@j,k")];
+        assert_eq!(parts(text, 32), expected);
+        for bytes in 1..text.len() + 1 {
+            let cut = parts(text, bytes);
+            assert_eq!(cut.iter().map(|(_, part)| *part).collect::<String>(), text);
+            let lines = cut.iter().flat_map(|(line, part)| Rows::new(part, *line).map(|row| row.line));
+            assert_eq!(lines.collect::<Vec<_>>(), [2, 4, 5, 6]);
+        }
+    }
+}

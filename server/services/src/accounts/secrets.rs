@@ -1,0 +1,99 @@
+//! The keys that an account needs, and how they are made of its password: milliseconds for each of them.
+
+use meerkat_config::Config;
+use rand::RngCore;
+use xmpp_core::sasl::{Mechanism, PreparedPassword, SALT_BYTES, ScramHash, ScramSecret};
+
+/// What is kept of the passwords of a domain.
+#[derive(Clone)]
+pub struct KeyPolicy {
+    /// Those of the SCRAM mechanisms that it offers.
+    offered: Vec<ScramHash>,
+    /// One secret for each.
+    hashes: Vec<ScramHash>,
+    iterations: u32,
+}
+
+impl KeyPolicy {
+    pub fn of(config: &Config, domain: &str) -> KeyPolicy {
+        let mechanisms = config.mechanisms(domain);
+        let mechanisms: Vec<Mechanism> =
+            mechanisms.iter().filter_map(|mechanism| Mechanism::from_name(mechanism.as_str())).collect();
+        let all = ScramHash::ALL.into_iter();
+        let offered: Vec<ScramHash> =
+            all.filter(|hash| mechanisms.iter().any(|mechanism| mechanism.hash() == Some(*hash))).collect();
+        let mut hashes = offered.clone();
+        // PLAIN is checked by any of them, and by servers of the first release, which may share the store, by this one.
+        if mechanisms.contains(&Mechanism::Plain) && !hashes.contains(&ScramHash::Sha256) {
+            hashes.push(ScramHash::Sha256);
+        }
+        KeyPolicy { offered, hashes, iterations: config.auth.scram_iterations }
+    }
+
+    /// Of a new password.
+    pub fn derive(&self, password: &PreparedPassword) -> Vec<ScramSecret> {
+        derive_all(&[(self, password)]).pop().unwrap_or_default()
+    }
+
+    /// Whether an account with these secrets can be logged in to by every mechanism, in either form of the password.
+    pub fn is_complete(&self, secrets: &[ScramSecret], password: &PreparedPassword) -> bool {
+        self.hashes.iter().all(|hash| secrets.iter().any(|secret| secret.hash == *hash))
+            && secrets.iter().all(|secret| has_all_forms(secret, password))
+    }
+
+    /// These secrets with what is missing of them, and the StoredKey of one that they have; nothing where they are not of
+    /// this password.
+    pub fn complete(
+        &self,
+        secrets: Vec<ScramSecret>,
+        password: &PreparedPassword,
+    ) -> Option<(Vec<u8>, Vec<ScramSecret>)> {
+        let known = secrets.iter().find(|secret| secret.verify_prepared(password))?.stored_key.clone();
+        let missing: Vec<ScramHash> = self
+            .hashes
+            .iter()
+            .copied()
+            .filter(|hash| secrets.iter().all(|secret| secret.hash != *hash))
+            .collect();
+        let mut completed: Vec<ScramSecret> = secrets
+            .into_iter()
+            .map(|secret| match has_all_forms(&secret, password) {
+                true => secret,
+                // With the salt that it has: clients may remember what they derived with it.
+                false => ScramSecret::derive_prepared(secret.hash, password, &secret.salt, secret.iterations),
+            })
+            .collect();
+        completed.extend(KeyPolicy { hashes: missing, ..self.clone() }.derive(password));
+        Some((known, completed))
+    }
+
+    /// The offered hashes that these secrets do not serve.
+    pub fn without_keys(&self, secrets: &[ScramSecret]) -> Vec<ScramHash> {
+        self.offered
+            .iter()
+            .copied()
+            .filter(|hash| secrets.iter().all(|secret| secret.hash != *hash))
+            .collect()
+    }
+}
+
+/// Of several new passwords: together they take less time.
+pub fn derive_all(new: &[(&KeyPolicy, &PreparedPassword)]) -> Vec<Vec<ScramSecret>> {
+    let mut salts = vec![[0; SALT_BYTES]; new.len()];
+    let mut derived = vec![Vec::new(); new.len()];
+    let iterations = new.first().map_or(1, |(policy, _)| policy.iterations);
+    for hash in ScramHash::ALL {
+        salts.iter_mut().for_each(|salt| rand::rng().fill_bytes(salt));
+        let wanted = || (0..new.len()).filter(|at| new[*at].0.hashes.contains(&hash));
+        let passwords: Vec<(&PreparedPassword, &[u8])> =
+            wanted().map(|at| (new[at].1, &salts[at][..])).collect();
+        for (at, secret) in wanted().zip(ScramSecret::derive_all(hash, &passwords, iterations)) {
+            derived[at].push(secret);
+        }
+    }
+    derived
+}
+
+fn has_all_forms(secret: &ScramSecret, password: &PreparedPassword) -> bool {
+    secret.saslprep.is_some() || password.saslprep().is_none()
+}

@@ -1,0 +1,117 @@
+//! The names that each certificate should have.
+
+use hyper::Uri;
+use meerkat_config::{Config, Domain, MUC_LIGHT_LABEL, PUBSUB_LABEL, Secret};
+use meerkat_net::tls::{ascii, is_public_name};
+use sha2::{Digest, Sha256};
+
+/// Let's Encrypt's smallest limit, that of its short-lived profile.
+const MAX_NAMES: usize = 25;
+
+/// One certificate. Names are in ASCII, except `domain`.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Wanted {
+    /// As it is served.
+    pub domain: String,
+    /// The name without which no certificate is ordered.
+    pub required: String,
+    /// Rooms, PubSub, components and the host of HTTP URLs. One that fails is left out.
+    pub services: Vec<String>,
+}
+
+impl Wanted {
+    /// Few operators publish MUC Light, so its absence is not reported.
+    pub fn is_expected(&self, service: &str) -> bool {
+        service != format!("{MUC_LIGHT_LABEL}.{}", self.required)
+    }
+
+    /// Changes whenever an order could have another result.
+    pub fn fingerprint(&self, settings: &meerkat_config::Acme, seal_key: &Secret) -> String {
+        // The result is stored, so the seal key keeps the hook's password from being guessed.
+        let hook = settings.dns_hook.as_ref().map(|hook| (hook.reveal(), seal_key.reveal()));
+        let inputs = (
+            settings.directory.as_str(),
+            &settings.profile,
+            &settings.contact,
+            &settings.ca,
+            hook,
+            &self.services,
+        );
+        hex::encode(&Sha256::digest(serde_json::to_vec(&inputs).unwrap_or_default())[..16])
+    }
+}
+
+/// One entry per served domain that is public and has no certificate of its own.
+pub fn wanted(config: &Config, has_certificate: impl Fn(&str) -> bool) -> Vec<Wanted> {
+    let needs_one = |name: &str| is_public_name(name) && !has_certificate(name);
+    let domains: Vec<&Domain> = config.general.hosts.iter().filter(|host| needs_one(host)).collect();
+    let is_served = |name: &str| config.general.hosts.iter().any(|host| ascii(host) == name);
+    let mut all: Vec<_> = domains.iter().map(|domain| for_domain(config, domain)).collect();
+    for host in http_hosts(config) {
+        let above = all.iter().position(|wanted| host.ends_with(&format!(".{}", wanted.required)));
+        if let Some(wanted) = all.get_mut(above.unwrap_or(0)) {
+            wanted.services.insert(0, host);
+        }
+    }
+    for wanted in &mut all {
+        wanted.services.retain(|name| needs_one(name) && !is_served(name));
+        wanted.services.truncate(MAX_NAMES - 1);
+        wanted.services.sort();
+        wanted.services.dedup();
+    }
+    all
+}
+
+fn for_domain(config: &Config, domain: &Domain) -> Wanted {
+    let mut services = config.room_domains(domain);
+    services.extend(config.modules.pubsub.enabled.then(|| format!("{PUBSUB_LABEL}.{domain}")));
+    services.extend(config.components_of(domain).map(|component| component.name.to_string()));
+    Wanted {
+        domain: domain.to_string(),
+        required: ascii(domain).into_owned(),
+        services: services.iter().map(|name| ascii(name).into_owned()).collect(),
+    }
+}
+
+/// The hosts of configured `https` URLs, if this server terminates TLS at all.
+fn http_hosts(config: &Config) -> Vec<String> {
+    if config.listen.http.iter().all(|listener| listener.tls != meerkat_config::HttpTls::Direct) {
+        return Vec::new();
+    }
+    let urls = config.general.http_url.iter().chain(&config.modules.upload.base_url);
+    let urls = urls.filter_map(|url| url.as_str().parse::<Uri>().ok());
+    let hosts = urls.filter(|url| url.scheme_str() == Some("https"));
+    hosts.filter_map(|url| Some(ascii(url.host()?).into_owned())).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::path::Path;
+
+    use super::*;
+
+    fn names(text: &str) -> Vec<Vec<String>> {
+        let config = meerkat_config::parse(text, Path::new("test"), &[]).unwrap();
+        let all = wanted(&config, |name| name == "files.example");
+        all.into_iter().map(|wanted| [vec![wanted.required], wanted.services].concat()).collect()
+    }
+
+    #[test]
+    fn only_public_domains_without_a_certificate_are_ordered() {
+        let hosts = r#"general.hosts = ["localhost", "192.0.2.1", "[::1]", "files.example", "bücher.example"]
+            modules = { muc.enabled = false, muc_light.enabled = false }"#;
+        assert_eq!(names(hosts), [["xn--bcher-kva.example", "pubsub.xn--bcher-kva.example"]]);
+    }
+
+    #[test]
+    fn the_host_of_urls_joins_the_domain_above_it() {
+        let hosts = r#"general.hosts = ["a.example", "b.example"]
+            general.http_url = "https://xmpp.b.example:5443"
+            modules = { pubsub.enabled = false, muc_light.enabled = false }"#;
+        let expected = [
+            vec!["a.example", "conference.a.example"],
+            vec!["b.example", "conference.b.example", "xmpp.b.example"],
+        ];
+        assert_eq!(names(hosts), expected);
+    }
+}

@@ -1,0 +1,238 @@
+//! ACME's state in the store: JSON items of an account of the server's own, so backups and `db copy` include them.
+
+use std::collections::BTreeMap;
+
+use meerkat_base::time::Millis;
+use meerkat_config::Secret;
+use meerkat_router::Router;
+use meerkat_storage::StoreError;
+use meerkat_storage::records::Collection;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use xmpp_core::BareJid;
+
+use super::AcmeError;
+use crate::sealed::Sealed;
+
+/// By domain.
+const CERTIFICATES: &str = "certificate";
+/// By directory URL.
+const ACCOUNTS: &str = "account";
+/// The key authorizations of the current order, by token.
+const CHALLENGES: &str = "challenge";
+
+/// The certificate of one domain, and the schedule of its orders. The schedule is stored so that a server which restarts in a
+/// loop does not use up the CA's rate limits.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct Record {
+    /// PEM. It is kept across renewals, so `TLSA 3 1 1` records stay valid.
+    pub key: Option<Sealed>,
+    /// Replaces `key` with the next certificate.
+    pub next_key: Option<Sealed>,
+    /// PEM, with the names and the validity of its first certificate.
+    pub chain: Option<String>,
+    pub names: Vec<String>,
+    pub not_before: Millis,
+    pub not_after: Millis,
+    /// The directory URL and the profile with which the chain was ordered.
+    pub directory: String,
+    pub profile: Option<String>,
+    /// The fingerprint of the settings of the last attempt.
+    pub settings: String,
+    pub renew_at: Millis,
+    /// The next query for renewal information (RFC 9773).
+    pub renewal_info_at: Millis,
+    /// The next check whether a service's name can be added.
+    pub check_at: Millis,
+    /// No order is placed before this time, except on request.
+    pub retry_at: Millis,
+    /// When the certificates of the last week were issued.
+    pub issued: Vec<Millis>,
+    pub omitted: BTreeMap<String, Omission>,
+    /// An order that may be resumed.
+    pub order: Option<OpenOrder>,
+    pub is_ordering: bool,
+    /// Consecutive failed orders, and the last error.
+    pub failures: u32,
+    pub error: Option<String>,
+    /// The only field that a node without the lease changes.
+    pub requested: Requests,
+    /// The number of the last request that was taken on.
+    pub accepted_requests: u64,
+}
+
+/// What `certificate renew` asks for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Request {
+    /// End the pauses, and order only if the certificate is due or gains a name.
+    IfNeeded,
+    Renewal,
+    NewKey,
+}
+
+/// Requests are numbered. Each field has the number of the last one that asked for at least so much.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct Requests {
+    pub last: u64,
+    renewal: u64,
+    new_key: u64,
+}
+
+/// Why a service's name is not in the certificate.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Omission {
+    pub reason: String,
+    pub retry_at: Millis,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub struct OpenOrder {
+    pub url: String,
+    pub request: OrderRequest,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub struct OrderRequest {
+    pub directory: String,
+    pub profile: Option<String>,
+    pub names: Vec<String>,
+}
+
+#[derive(Clone, Serialize, Deserialize)]
+pub struct StoredAccount {
+    pub url: String,
+    /// PKCS #8.
+    pub key: Sealed,
+    pub contact: Option<String>,
+}
+
+impl Record {
+    /// The strongest request that is still open.
+    pub fn request(&self) -> Option<Request> {
+        let Requests { last, renewal, new_key } = self.requested;
+        let all = [(new_key, Request::NewKey), (renewal, Request::Renewal), (last, Request::IfNeeded)];
+        all.into_iter().find(|(number, _)| *number > self.accepted_requests).map(|(_, request)| request)
+    }
+
+    pub fn next_order(&self) -> Millis {
+        self.renew_at.max(self.retry_at)
+    }
+
+    pub fn next_step(&self) -> Millis {
+        match &self.chain {
+            _ if self.request().is_some() => 0,
+            Some(_) => self.next_order().min(self.check_at.max(self.retry_at)),
+            None => self.retry_at,
+        }
+    }
+
+    /// The key of the current certificate.
+    pub fn private_key(&self, seal_key: &Secret) -> Result<Option<String>, AcmeError> {
+        self.key.as_ref().map(|key| unseal(key, seal_key)).transpose()
+    }
+
+    pub fn key_to_certify(&self, seal_key: &Secret) -> Result<String, AcmeError> {
+        unseal(self.next_key.as_ref().or(self.key.as_ref()).ok_or(AcmeError::WrongSealKey)?, seal_key)
+    }
+}
+
+fn unseal(key: &Sealed, seal_key: &Secret) -> Result<String, AcmeError> {
+    key.open(seal_key).and_then(|pem| String::from_utf8(pem).ok()).ok_or(AcmeError::WrongSealKey)
+}
+
+#[derive(Clone, Copy)]
+pub struct Records<'a> {
+    pub router: &'a Router,
+}
+
+impl<'a> Records<'a> {
+    pub async fn certificates(self) -> Result<BTreeMap<String, Record>, StoreError> {
+        let Some(all) = self.existing(CERTIFICATES).await? else { return Ok(BTreeMap::new()) };
+        Ok(all.read_all().await?.into_iter().collect())
+    }
+
+    pub async fn certificate(self, domain: &str) -> Result<Record, StoreError> {
+        Ok(self.read(CERTIFICATES, domain).await?.unwrap_or_default())
+    }
+
+    /// Takes over the requests that have arrived since the record was read.
+    pub async fn save(self, domain: &str, record: &mut Record) -> Result<(), StoreError> {
+        let merge = |stored: &mut Option<Record>| {
+            record.requested = stored.as_ref().map(|stored| stored.requested).unwrap_or_default();
+            *stored = Some(record.clone());
+        };
+        self.created(CERTIFICATES).await?.update(domain, merge).await
+    }
+
+    /// Returns the number of the request.
+    pub async fn request_order(self, domain: &str, request: Request) -> Result<u64, StoreError> {
+        let count = |stored: &mut Option<Record>| {
+            let requests = &mut stored.get_or_insert_default().requested;
+            requests.last += 1;
+            if request >= Request::Renewal {
+                requests.renewal = requests.last;
+            }
+            if request == Request::NewKey {
+                requests.new_key = requests.last;
+            }
+            requests.last
+        };
+        self.created(CERTIFICATES).await?.update(domain, count).await
+    }
+
+    pub async fn account(self, directory: &str) -> Result<Option<StoredAccount>, StoreError> {
+        self.read(ACCOUNTS, directory).await
+    }
+
+    pub async fn set_account(
+        self,
+        directory: &str,
+        account: Option<StoredAccount>,
+    ) -> Result<(), StoreError> {
+        self.created(ACCOUNTS).await?.update(directory, |stored| stored.clone_from(&account)).await
+    }
+
+    pub async fn challenge(self, token: &str) -> Result<Option<String>, StoreError> {
+        self.read(CHALLENGES, token).await
+    }
+
+    pub async fn set_challenge(self, token: &str, answer: &str) -> Result<(), StoreError> {
+        self.created(CHALLENGES).await?.update(token, |stored| *stored = Some(answer.to_owned())).await
+    }
+
+    /// Also removes those of interrupted orders.
+    pub async fn remove_challenges(self) -> Result<(), StoreError> {
+        let Some(all) = self.existing(CHALLENGES).await? else { return Ok(()) };
+        for (token, _) in all.read_all::<String>().await? {
+            all.remove(&token).await?;
+        }
+        Ok(())
+    }
+
+    async fn read<T: DeserializeOwned>(self, name: &'static str, key: &str) -> Result<Option<T>, StoreError> {
+        match self.existing(name).await? {
+            Some(collection) => collection.read(key).await,
+            None => Ok(None),
+        }
+    }
+
+    async fn existing(self, name: &'static str) -> Result<Option<Collection<'a>>, StoreError> {
+        let store = &*self.router.store;
+        Ok(store.account(&owner()).await?.map(|account| Collection { store, owner: account.number, name }))
+    }
+
+    async fn created(self, name: &'static str) -> Result<Collection<'a>, StoreError> {
+        Ok(Collection {
+            store: &*self.router.store,
+            owner: self.router.reserved_account(&owner()).await?,
+            name,
+        })
+    }
+}
+
+fn owner() -> BareJid {
+    BareJid::new(Some("acme"), cluster::RESERVED_DOMAIN).expect("a constant address")
+}

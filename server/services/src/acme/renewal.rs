@@ -1,0 +1,397 @@
+//! One step for one domain, under the lease: decide whether to order, order, and schedule the next step.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use instant_acme::CertificateIdentifier;
+use meerkat_base::time::Millis;
+use meerkat_config::{Config, Secret};
+use meerkat_net::dns::Zone;
+use meerkat_net::tls::pem;
+use meerkat_storage::StoreError;
+use rcgen::KeyPair;
+use sha2::{Digest, Sha256};
+
+use super::challenge::Solver;
+use super::dns_hook::DnsHook;
+use super::names::Wanted;
+use super::record::{Omission, OpenOrder, OrderRequest, Record, Request};
+use super::transport::Transport;
+use super::{Acme, AcmeError, account, order, schedule};
+
+/// How often one attempt continues after a refused nonce or an unknown account.
+const MAX_RESUMPTIONS: usize = 16;
+
+pub struct Renewal<'a> {
+    pub acme: &'a Acme,
+    pub config: &'a Config,
+    pub wanted: &'a Wanted,
+    pub seal_key: &'a Secret,
+}
+
+impl Renewal<'_> {
+    /// `new_settings` is the fingerprint of settings that this node has not compared with the record yet.
+    pub async fn step(&self, new_settings: Option<&str>) -> Result<(), StoreError> {
+        // Another node may have done the work before this one got the lease.
+        let mut record = self.acme.records().certificate(&self.wanted.domain).await?;
+        if record.private_key(self.seal_key).is_err() {
+            if !self.acme.seal_keys.can_recover(&record, self.config) {
+                return Ok(());
+            }
+            self.recover_key(&mut record);
+        }
+        if let Some(settings) = new_settings {
+            self.apply_settings(&mut record, settings);
+        }
+        if record.next_step() > self.acme.now() {
+            return self.save(&mut record).await;
+        }
+        if std::mem::take(&mut record.is_ordering) {
+            record.failures += 1;
+            record.error = Some(AcmeError::Interrupted.to_string());
+        }
+        let request = record.request();
+        record.accepted_requests = record.requested.last;
+        if request.is_some() {
+            record.omitted.clear();
+        }
+        let mut retry_after = 0;
+        let result = match Transport::new(self.settings()) {
+            Ok(transport) => {
+                let result = Box::pin(self.attempt(&mut record, &transport, request)).await;
+                retry_after = transport.retry_after();
+                result
+            }
+            Err(error) => Err(error),
+        };
+        record.is_ordering = false;
+        let is_issued = result.unwrap_or_else(|error| {
+            self.record_failure(&mut record, &error, retry_after);
+            false
+        });
+        self.save(&mut record).await?;
+        if is_issued {
+            // A complete certificate also answers the requests that arrived during its order.
+            let is_complete = !record.omitted.keys().any(|name| self.wanted.is_expected(name));
+            if is_complete && record.request().is_some_and(|request| request != Request::NewKey) {
+                record.accepted_requests = record.requested.last;
+                self.save(&mut record).await?;
+            }
+            self.acme.announce().await;
+        }
+        Ok(())
+    }
+
+    /// Seals the private key with the current seal key, or else starts again without one.
+    fn recover_key(&self, record: &mut Record) {
+        let key = self.acme.seal_keys.open_with_generated(record);
+        record.key = key.and_then(|key| account::seal(key.as_bytes(), self.seal_key).ok());
+        record.next_key = None;
+        if record.key.is_none() {
+            tracing::warn!(
+                domain = self.wanted.domain,
+                "the seal key has changed; ordering a certificate with a new key"
+            );
+            (record.chain, record.order, record.renew_at, record.retry_at) = (None, None, 0, 0);
+        }
+    }
+
+    /// A corrected configuration takes effect at once, without the pause that the old one has caused.
+    fn apply_settings(&self, record: &mut Record, fingerprint: &str) {
+        if record.settings == fingerprint {
+            return;
+        }
+        let settings = self.settings();
+        if record.directory != settings.directory.as_str() || record.profile != settings.profile {
+            record.renew_at = 0;
+        }
+        fingerprint.clone_into(&mut record.settings);
+        (record.retry_at, record.check_at) = (0, 0);
+        record.omitted.clear();
+    }
+
+    /// Returns whether a certificate was issued.
+    async fn attempt(
+        &self,
+        record: &mut Record,
+        transport: &Transport,
+        request: Option<Request>,
+    ) -> Result<bool, AcmeError> {
+        if request == Some(Request::NewKey) {
+            self.prepare_new_key(record)?;
+        }
+        let now = self.acme.now();
+        if record.chain.is_some() && record.renew_at > now && record.renewal_info_at <= now {
+            self.update_renewal_time(record, transport).await;
+        }
+        record.check_at =
+            (now + schedule::CHECK_PAUSE).min(record.renewal_info_at.max(now + schedule::MINUTE));
+        record.issued.retain(|time| time + schedule::WEEK > now);
+        let is_forced = request >= Some(Request::Renewal) || record.next_key.is_some();
+        let is_due = is_forced || record.chain.is_none() || record.renew_at <= now;
+        let may_add_names = request.is_some() || record.issued.len() < schedule::MAX_ISSUED_PER_WEEK;
+        let mut names = self.select_names(record, request.is_some()).await?;
+        loop {
+            let adds_a_name = names.iter().any(|name| !record.names.contains(name));
+            if !(is_due || adds_a_name && may_add_names) {
+                (record.failures, record.error) = (0, None);
+                return Ok(false);
+            }
+            // Stored first, so that the pause also holds if this process dies.
+            record.is_ordering = true;
+            record.retry_at = self.acme.now() + schedule::retry_pause(record.failures + 1);
+            self.save(record).await?;
+            match self.obtain(record, transport, &names).await {
+                Ok(()) => return Ok(true),
+                // A service's name must not cost the domain its certificate.
+                Err(AcmeError::Rejected(rejected))
+                    if !rejected.contains_key(&self.wanted.required)
+                        && names.iter().any(|name| rejected.contains_key(name)) =>
+                {
+                    if self.should_keep_any(record, &rejected).await {
+                        return Err(AcmeError::Rejected(rejected));
+                    }
+                    names.retain(|name| !rejected.contains_key(name));
+                    for (name, reason) in rejected {
+                        tracing::warn!(
+                            name,
+                            reason,
+                            "validation failed; the name is left out of the certificate"
+                        );
+                        record
+                            .omitted
+                            .insert(name, Omission { reason, retry_at: now + schedule::REJECTED_PAUSE });
+                    }
+                }
+                Err(error) => return Err(error),
+            }
+        }
+    }
+
+    /// A name that works today is not given up for an error that may be transient, while there is time for another attempt.
+    async fn should_keep_any(&self, record: &Record, rejected: &BTreeMap<String, String>) -> bool {
+        let next_attempt = self.acme.now() + schedule::retry_pause(record.failures + 1);
+        if record.chain.is_none()
+            || next_attempt >= schedule::last_chance(&(record.not_before..record.not_after))
+        {
+            return false;
+        }
+        let zone = Zone::new(self.config);
+        for name in rejected.keys().filter(|name| record.names.contains(name)) {
+            // Deleting the address record retires a name.
+            if self.settings().dns_hook.is_some() || !is_absent(&zone, name).await {
+                return true;
+            }
+        }
+        false
+    }
+
+    /// The current certificate stays in use until one for the new key is issued.
+    fn prepare_new_key(&self, record: &mut Record) -> Result<(), AcmeError> {
+        let key = KeyPair::generate()?.serialize_pem();
+        (record.next_key, record.order) = (Some(account::seal(key.as_bytes(), self.seal_key)?), None);
+        Ok(())
+    }
+
+    /// The domain, and the services that can be validated as far as DNS shows.
+    async fn select_names(&self, record: &mut Record, is_requested: bool) -> Result<Vec<String>, AcmeError> {
+        let (zone, now, required) = (Zone::new(self.config), self.acme.now(), &self.wanted.required);
+        let needs_addresses = self.settings().dns_hook.is_none();
+        // The CA's view of DNS may differ from this server's: it decides about names that it has validated before.
+        if needs_addresses
+            && !is_requested
+            && !record.names.contains(required)
+            && is_absent(&zone, required).await
+        {
+            return Err(AcmeError::Unresolved(required.clone()));
+        }
+        record
+            .omitted
+            .retain(|name, omission| omission.retry_at > now && self.wanted.services.contains(name));
+        let mut names = vec![required.clone()];
+        for service in &self.wanted.services {
+            if record.omitted.contains_key(service) {
+                continue;
+            }
+            if needs_addresses && !record.names.contains(service) && is_absent(&zone, service).await {
+                let reason = "it has no A or AAAA record".to_owned();
+                record.omitted.insert(service.clone(), Omission { reason, retry_at: now });
+            } else {
+                names.push(service.clone());
+            }
+        }
+        Ok(names)
+    }
+
+    async fn obtain(
+        &self,
+        record: &mut Record,
+        transport: &Transport,
+        names: &[String],
+    ) -> Result<(), AcmeError> {
+        // Before the first certificate, a key that was sealed with another secret is worth nothing.
+        if record.key.is_none() && record.key_to_certify(self.seal_key).is_err() {
+            self.prepare_new_key(record)?;
+        }
+        let (mut resumptions, mut has_replaced_key) = (0, false);
+        loop {
+            let key = record.key_to_certify(self.seal_key)?;
+            let error = match Box::pin(self.order(record, transport, names, &key)).await {
+                Ok(chain) => {
+                    record.order = None;
+                    return self.accept(record, chain, &key);
+                }
+                Err(error) => error,
+            };
+            resumptions += 1;
+            match error.problem_type() {
+                Some("badNonce") if resumptions < MAX_RESUMPTIONS => {}
+                Some("accountDoesNotExist") if resumptions < MAX_RESUMPTIONS => {
+                    self.acme.records().set_account(self.settings().directory.as_str(), None).await?;
+                }
+                // Let's Encrypt refuses a key for good after a revocation for key compromise.
+                Some("badCSR" | "badPublicKey") if record.next_key.is_none() => {
+                    tracing::warn!(domain = self.wanted.domain, %error, "the CA refuses the private key; trying a new one");
+                    self.prepare_new_key(record)?;
+                    has_replaced_key = true;
+                }
+                // The key was not the cause.
+                Some("badCSR" | "badPublicKey") if has_replaced_key => {
+                    (record.next_key, record.order) = (None, None);
+                    return Err(error);
+                }
+                _ => return Err(error),
+            }
+        }
+    }
+
+    async fn order(
+        &self,
+        record: &mut Record,
+        transport: &Transport,
+        names: &[String],
+        key: &str,
+    ) -> Result<String, AcmeError> {
+        let (records, settings) = (self.acme.records(), self.settings());
+        let account = account::open(records, settings, transport, self.seal_key).await?;
+        let (directory, profile) = (settings.directory.to_string(), settings.profile.clone());
+        let request = OrderRequest { directory, profile, names: names.to_vec() };
+        let resumed = match &record.order {
+            Some(open) if open.request == request => order::resume(&account, &open.url).await?,
+            _ => None,
+        };
+        let mut order = match resumed {
+            Some(order) => order,
+            None => {
+                order::create(&account, names, settings.profile.as_deref(), self.identifier(record)).await?
+            }
+        };
+        record.order = Some(OpenOrder { url: order.url().to_owned(), request });
+        self.save(record).await?;
+        let solver = match &settings.dns_hook {
+            Some(url) => Solver::Dns(DnsHook { url, http: &transport.http, zone: Zone::new(self.config) }),
+            None => Solver::Http(records),
+        };
+        order::complete(&mut order, &solver, names, key).await
+    }
+
+    fn accept(&self, record: &mut Record, chain: String, key: &str) -> Result<(), AcmeError> {
+        let (domain, now) = (&self.wanted.domain, self.acme.now());
+        let identity = self.acme.tls.parse_identity(domain, &chain, key.as_bytes());
+        let identity = identity.map_err(|error| AcmeError::BadCertificate(error.fault.to_string()))?;
+        let status = identity.status();
+        let validity = millis(status.begins)..millis(status.expires);
+        if !identity.is_for_its_domain() || validity.end <= now {
+            let why = "it lacks the domain's name, or has expired by this machine's clock";
+            return Err(AcmeError::BadCertificate(why.to_owned()));
+        }
+        tracing::info!(domain, names = status.names.join(" "), "obtained a certificate by ACME");
+        record.chain = Some(chain);
+        record.key = record.next_key.take().or(record.key.take());
+        record.names = status.names;
+        (record.not_before, record.not_after) = (validity.start, validity.end);
+        record.directory = self.settings().directory.to_string();
+        record.profile.clone_from(&self.settings().profile);
+        // A CA that backdates a short certificate would otherwise have it renewed at once.
+        record.renew_at = schedule::default_renewal(&validity).max(now + (validity.end - now) / 3);
+        record.retry_at = now + schedule::pause_after_issuance(&validity);
+        (record.check_at, record.renewal_info_at) = (0, 0);
+        record.issued.push(now);
+        (record.failures, record.error) = (0, None);
+        Ok(())
+    }
+
+    /// Keeps the current time of renewal if the CA has no renewal information.
+    async fn update_renewal_time(&self, record: &mut Record, transport: &Transport) {
+        let validity = record.not_before..record.not_after;
+        let answer = self.renewal_window(record, transport).await;
+        let answer = answer.inspect_err(|error| tracing::debug!(%error, "failed to get renewal information"));
+        let (window, retry_after) = answer.ok().flatten().unzip();
+        if let Some(window) = window {
+            let hash = Sha256::digest(record.chain.as_deref().unwrap_or_default());
+            let spread = hash.iter().take(8).fold(0, |number, byte| number << 8 | u64::from(*byte));
+            let suggested = schedule::suggested_renewal(&validity, &window, spread);
+            // A CA that asks for an immediate renewal of every certificate gets a few per week.
+            if suggested > self.acme.now() || record.issued.len() < schedule::MAX_ISSUED_PER_WEEK {
+                record.renew_at = suggested;
+            }
+        }
+        record.renewal_info_at = self.acme.now() + schedule::renewal_info_pause(&validity, retry_after);
+    }
+
+    /// The suggested window, and the time until the next query.
+    async fn renewal_window(
+        &self,
+        record: &Record,
+        transport: &Transport,
+    ) -> Result<Option<(Range<Millis>, Millis)>, AcmeError> {
+        let Some(identifier) = self.identifier(record) else { return Ok(None) };
+        let account = account::open(self.acme.records(), self.settings(), transport, self.seal_key).await?;
+        let (info, retry_after) = account.renewal_info(&identifier).await?;
+        let window = info.suggested_window;
+        let window = millis(window.start.unix_timestamp())..millis(window.end.unix_timestamp());
+        Ok(Some((window, retry_after.as_secs().saturating_mul(1000))))
+    }
+
+    /// RFC 9773 section 4.1. `None` if the configured CA has not issued the current certificate.
+    fn identifier(&self, record: &Record) -> Option<CertificateIdentifier<'static>> {
+        let chain =
+            record.chain.as_ref().filter(|_| record.directory == self.settings().directory.as_str())?;
+        let certificates = pem::certificates(chain.as_bytes()).ok()?;
+        CertificateIdentifier::try_from(certificates.first()?).ok().map(CertificateIdentifier::into_owned)
+    }
+
+    fn record_failure(&self, record: &mut Record, error: &AcmeError, retry_after: Millis) {
+        let (domain, message) = (&self.wanted.domain, error.to_string());
+        let pause = if let AcmeError::Unresolved(_) = error {
+            if record.error.as_ref() != Some(&message) {
+                tracing::warn!(domain, "waiting for a DNS record before ordering a certificate");
+            }
+            schedule::UNRESOLVED_PAUSE
+        } else {
+            record.failures += 1;
+            let pause = schedule::retry_pause(record.failures).max(retry_after.min(schedule::WEEK));
+            tracing::error!(domain, %error, retry_seconds = pause / 1000, "failed to obtain a certificate by ACME");
+            pause
+        };
+        record.retry_at = self.acme.now() + pause;
+        record.error = Some(message);
+    }
+
+    async fn save(&self, record: &mut Record) -> Result<(), StoreError> {
+        self.acme.records().save(&self.wanted.domain, record).await
+    }
+
+    fn settings(&self) -> &meerkat_config::Acme {
+        &self.config.tls.acme
+    }
+}
+
+/// A failed query proves nothing.
+async fn is_absent(zone: &Zone, name: &str) -> bool {
+    zone.addresses(name).await.is_ok_and(|addresses| addresses.is_empty())
+}
+
+fn millis(seconds: i64) -> Millis {
+    u64::try_from(seconds).unwrap_or(0).saturating_mul(1000)
+}

@@ -1,0 +1,53 @@
+//! The secret that encrypts ACME's private keys in the database.
+
+use std::fs::DirBuilder;
+use std::os::unix::fs::DirBuilderExt;
+use std::path::{Path, PathBuf};
+
+use meerkat_base::key_file;
+use meerkat_config::{Config, Secret};
+
+use super::AcmeError;
+use super::record::{Record, Request};
+
+pub struct SealKeys {
+    /// Holds the key that a single server generates when `tls.seal_key` is not set.
+    directory: PathBuf,
+    is_cluster: bool,
+}
+
+impl SealKeys {
+    pub fn new(data_dir: &Path, is_cluster: bool) -> SealKeys {
+        SealKeys { directory: data_dir.join("tls"), is_cluster }
+    }
+
+    pub(super) fn current(&self, config: &Config) -> Result<Secret, AcmeError> {
+        match &config.tls.seal_key {
+            Some(configured) => Ok(configured.clone()),
+            None if self.is_cluster => Err(AcmeError::NoSealKey),
+            None => {
+                let directory = DirBuilder::new().recursive(true).mode(0o700).create(&self.directory);
+                let key = directory.and_then(|()| key_file::read_or_create(&self.file()));
+                key.map(Secret::new).map_err(|error| AcmeError::SealFile { file: self.file(), error })
+            }
+        }
+    }
+
+    /// The record's private key, if it was sealed with the generated key before `tls.seal_key` was set.
+    pub(super) fn open_with_generated(&self, record: &Record) -> Option<String> {
+        let generated = Secret::new(std::fs::read_to_string(self.file()).ok()?.trim());
+        record.private_key(&generated).ok().flatten()
+    }
+
+    /// Whether this node may repair a record that it cannot open. A generated seal key that is lost cannot be restored, so the
+    /// private key is replaced. A configured one may have a typo, or differ from that of other nodes, so the operator decides.
+    pub(super) fn can_recover(&self, record: &Record, config: &Config) -> bool {
+        config.tls.seal_key.is_none()
+            || record.request() == Some(Request::NewKey)
+            || self.open_with_generated(record).is_some()
+    }
+
+    fn file(&self) -> PathBuf {
+        self.directory.join("seal.key")
+    }
+}

@@ -1,0 +1,113 @@
+//! Reading an archive (XEP-0313), an account's or a room's.
+
+mod page;
+mod query;
+pub mod reference;
+pub mod retention;
+pub mod rsm;
+
+use std::sync::Arc;
+
+use meerkat_base::future::Fut;
+use meerkat_config::Mam;
+use meerkat_router::hooks::{Iq, IqResult};
+use meerkat_router::session::{Delivery, Put, Session};
+use meerkat_router::{Router, stanza_error};
+use meerkat_storage::AccountNumber;
+use meerkat_storage::archive::{End, Filter};
+use xmpp_core::{BareJid, Element, Jid, Stanza, StanzaError, date, ns};
+
+/// The namespace of XEP-0313 up to version 0.5, which apps written for MongooseIM use. Its queries are a subset of the
+/// current ones.
+pub const MAM_1: &str = "urn:xmpp:mam:1";
+
+/// Pages of one session that wait for room in its mailbox. They are all that it can make the server hold.
+const PAGES_AT_A_TIME: u8 = 4;
+
+/// The owner of an archive.
+pub struct Source {
+    pub number: AccountNumber,
+    pub jid: BareJid,
+    pub room: Option<RoomView>,
+}
+
+/// A room's archive as one reader may see it.
+pub struct RoomView {
+    pub reader: BareJid,
+    pub sees_real_jids: bool,
+    /// Takes from a stored message what is not for the reader; the flag is `sees_real_jids`.
+    pub strip: fn(&mut Stanza, bool),
+}
+
+/// The messages for the asker, and the answer that goes behind them.
+pub type Answered = Result<(Vec<Arc<Delivery>>, Element), StanzaError>;
+
+pub async fn answer(
+    source: &Source,
+    query: &Element,
+    is_set: bool,
+    asker: &Jid,
+    settings: &Mam,
+    router: &Router,
+) -> Answered {
+    match (query.name(), is_set) {
+        ("query", true) => page::query(source, query, asker, settings, router).await,
+        ("query", false) => Ok((Vec::new(), query::form(query.ns(), settings.full_text))),
+        ("metadata", false) if query.ns() == ns::MAM => Ok((Vec::new(), metadata(source, router).await?)),
+        _ => Err(StanzaError::bad_request()),
+    }
+}
+
+/// Section 4.2: the results, and the answer behind them.
+pub fn send_before(
+    iq: &Iq<'_>,
+    session: &Arc<Session>,
+    results: Vec<Arc<Delivery>>,
+    fin: Element,
+) -> IqResult {
+    let Some(rest) = put_results(session, results)? else { return Ok(Some(fin)) };
+    iq.answer_later(async move {
+        rest.await;
+        Ok(Some(fin))
+    });
+    Ok(None)
+}
+
+/// Puts as many as have room in the mailbox. The future puts the rest, and is to run while the client's next stanzas are
+/// read, be it for the acknowledgements that make room.
+pub fn put_results(
+    session: &Arc<Session>,
+    mut results: Vec<Arc<Delivery>>,
+) -> Result<Option<Fut<'static, ()>>, StanzaError> {
+    let Some(first_left) = results.iter().position(|result| session.put_if_room(result).is_none()) else {
+        return Ok(None);
+    };
+    let Some(waiting) = session.begin_page(PAGES_AT_A_TIME) else {
+        return Err(
+            StanzaError::resource_constraint_wait().with_text("read the results of the other queries first")
+        );
+    };
+    let (session, rest) = (session.clone(), results.split_off(first_left));
+    Ok(Some(Box::pin(async move {
+        let _waiting = waiting;
+        for result in rest {
+            if session.put_waiting(result).await == Put::Gone {
+                return;
+            }
+        }
+    })))
+}
+
+/// Section 5: the first and the last message.
+pub async fn metadata(source: &Source, router: &Router) -> Result<Element, StanzaError> {
+    let mut metadata = Element::new("metadata", ns::MAM);
+    for (name, end) in [("start", End::Oldest), ("end", End::Newest)] {
+        let filter = Filter::default();
+        let page = router.store.archived(source.number, &filter, end, 1).await;
+        let Some(message) = page.map_err(|error| stanza_error(&error))?.pop() else { break };
+        let id = router.stanza_ids.encode(source.number, message.id);
+        let edge = Element::new(name, ns::MAM).attr("id", id);
+        metadata.push(edge.attr("timestamp", date::format_utc(message.time)));
+    }
+    Ok(metadata)
+}

@@ -1,0 +1,217 @@
+//! What a client asks its archive for: a form (XEP-0313 section 4.1) and a page (XEP-0059).
+
+use meerkat_router::StanzaIds;
+use meerkat_storage::MessageId;
+use meerkat_storage::archive::{End, Filter, RemoteJidHash, words};
+use xmpp_core::forms::{Submitted, unreadable};
+use xmpp_core::{BareJid, Element, Jid, StanzaError, date, ns};
+
+use super::Source;
+
+/// The field of XEP-0431.
+const FULL_TEXT: &str = "{urn:xmpp:fulltext:0}fulltext";
+/// Words that may be searched for at a time.
+const WORDS: usize = 32;
+
+#[derive(Debug, Default, PartialEq)]
+pub struct Query {
+    /// Given back with each result.
+    pub queryid: Option<String>,
+    pub filter: Filter,
+    /// `with`, where it has a resource: then the index knows only a part of what is asked.
+    pub with: Option<Jid>,
+    /// What the ids in the query mean. One that is not in the archive is an error.
+    pub named: Vec<MessageId>,
+    pub page: Page,
+    /// The page's results are to come the newest first.
+    pub flipped: bool,
+}
+
+/// Which page of what matches.
+#[derive(Debug, Default, PartialEq)]
+pub struct Page {
+    pub max: Option<usize>,
+    pub after: Option<MessageId>,
+    /// `Some(None)`: the last page.
+    pub before: Option<Option<MessageId>>,
+}
+
+impl Page {
+    /// From which end of what matches it is taken.
+    pub fn end(&self) -> End {
+        if self.before.is_some() { End::Newest } else { End::Oldest }
+    }
+}
+
+/// Section 4.1.6: all that may be asked for.
+pub fn form(namespace: &str, full_text: bool) -> Element {
+    let field =
+        |type_: &str, var: &str| Element::new("field", ns::DATA_FORMS).attr("type", type_).attr("var", var);
+    let form_type = field("hidden", "FORM_TYPE").child(Element::new("value", ns::DATA_FORMS).text(namespace));
+    // The ids that may be given are too many to be listed.
+    let open = Element::new("validate", ns::FORM_VALIDATION)
+        .attr("datatype", "xs:string")
+        .child(Element::new("open", ns::FORM_VALIDATION));
+    let form = Element::new("x", ns::DATA_FORMS)
+        .attr("type", "form")
+        .child(form_type)
+        .child(field("jid-single", "with"))
+        .children(["start", "end", "before-id", "after-id"].map(|var| field("text-single", var)))
+        .child(field("list-multi", "ids").child(open))
+        .children(full_text.then(|| field("text-single", FULL_TEXT)));
+    Element::new("query", namespace).child(form)
+}
+
+/// The words of a query, understood for one archive.
+pub struct Reader<'a> {
+    pub source: &'a Source,
+    pub ids: &'a StanzaIds,
+    /// May it be searched by words?
+    pub full_text: bool,
+}
+
+impl Reader<'_> {
+    pub fn read(&self, query: &Element) -> Result<Query, StanzaError> {
+        if query.attribute("node").is_some() {
+            // Section 6.2: for archives of pubsub nodes, which an account has not.
+            return Err(StanzaError::item_not_found());
+        }
+        let mut read = Query {
+            queryid: query.attribute("queryid").map(str::to_owned),
+            flipped: query.find("flip-page", query.ns()).is_some(),
+            ..Query::default()
+        };
+        if let Some(form) = Submitted::within(query) {
+            self.read_form(&form.normalized()?, query.ns(), &mut read)?;
+        }
+        // MongooseIM does not check the namespace, and some of its apps omit it.
+        if let Some(set) = query.find("set", ns::RSM).or_else(|| query.find("set", query.ns())) {
+            self.read_page(set, &mut read)?;
+        }
+        Ok(read)
+    }
+
+    fn read_form(&self, form: &Element, namespace: &str, query: &mut Query) -> Result<(), StanzaError> {
+        let fields = || form.elements().filter(|element| element.is("field", ns::DATA_FORMS));
+        let form_type = fields().find(|field| field.attribute("var") == Some("FORM_TYPE"));
+        // Apps written for MongooseIM send none.
+        if form_type.is_some_and(|field| value(field).as_deref() != Some(namespace)) {
+            return Err(StanzaError::bad_request().with_text(format!("the form's FORM_TYPE is {namespace}")));
+        }
+        for field in fields() {
+            let var = field.attribute("var").unwrap_or_default();
+            let value = || value(field).ok_or_else(|| unreadable(var));
+            match var {
+                "FORM_TYPE" => {}
+                "with" => self.read_with(&value()?, query)?,
+                "start" => {
+                    query.filter.start = Some(date::parse_utc(&value()?).ok_or_else(|| unreadable(var))?)
+                }
+                "end" => query.filter.end = Some(date::parse_utc(&value()?).ok_or_else(|| unreadable(var))?),
+                "after-id" | "after_id" => query.filter.after = Some(self.id(&value()?, query)?),
+                "before-id" | "before_id" => query.filter.before = Some(self.id(&value()?, query)?),
+                "ids" => self.read_ids(field, query)?,
+                FULL_TEXT | "full-text-search" | "fulltext" if self.full_text => {
+                    query.filter.text = Some(read_text(value()?)?)
+                }
+                // MongooseIM's inclusive limits.
+                "from-id" | "from_id" => {
+                    query.filter.after = Some(MessageId(self.id(&value()?, query)?.0.saturating_sub(1)))
+                }
+                "to-id" | "to_id" => {
+                    query.filter.before = Some(MessageId(self.id(&value()?, query)?.0.saturating_add(1)))
+                }
+                // MongooseIM's hints that the count is not needed.
+                "simple" | "opt_count" => {}
+                // Section 4.1.7.
+                _ => {
+                    let text = format!("the archive cannot be searched by {var:?}");
+                    return Err(StanzaError::feature_not_implemented().with_text(text));
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn read_with(&self, with: &str, query: &mut Query) -> Result<(), StanzaError> {
+        let with = Jid::parse(with.trim()).map_err(|_| StanzaError::jid_malformed())?;
+        query.filter.with = Some(RemoteJidHash::of(&with.bare()));
+        match &self.source.room {
+            None => query.with = with.is_full().then_some(with),
+            // A room's index has real addresses, and knows no nicks.
+            Some(_) if with.bare() == self.source.jid => {
+                (query.filter.with, query.with) = (None, with.is_full().then_some(with))
+            }
+            Some(room) if room.sees_real_jids || with.bare() == room.reader => {}
+            Some(_) => {
+                return Err(
+                    StanzaError::forbidden().with_text("the room shows real addresses to moderators only")
+                );
+            }
+        }
+        Ok(())
+    }
+
+    fn read_ids(&self, field: &Element, query: &mut Query) -> Result<(), StanzaError> {
+        let values = field.elements().filter(|element| element.is("value", ns::DATA_FORMS));
+        let ids = values.map(|value| self.id(&value.content(), query)).collect::<Result<Vec<_>, _>>()?;
+        if ids.len() > Filter::IDS {
+            let text = format!("at most {} ids may be asked for at a time", Filter::IDS);
+            return Err(StanzaError::not_acceptable().with_text(text));
+        }
+        query.filter.ids = Some(ids);
+        Ok(())
+    }
+
+    /// XEP-0059. What is not a number of messages is refused; the index of a page is not supported.
+    fn read_page(&self, set: &Element, query: &mut Query) -> Result<(), StanzaError> {
+        let text = |name: &str| set.find(name, set.ns()).map(|element| element.content().trim().to_owned());
+        if text("index").is_some() {
+            return Err(StanzaError::feature_not_implemented().with_text("pages have no index"));
+        }
+        if let Some(max) = text("max") {
+            let max: u32 = max.parse().map_err(|_| unreadable("max"))?;
+            query.page.max = Some(max as usize);
+        }
+        if let Some(after) = text("after").filter(|after| !after.is_empty()) {
+            query.page.after = Some(self.id(&after, query)?);
+        }
+        if let Some(before) = text("before") {
+            let before = if before.is_empty() { None } else { Some(self.id(&before, query)?) };
+            query.page.before = Some(before);
+        }
+        Ok(())
+    }
+
+    /// Section 4.1.3: an id that is not the archive's is not there.
+    fn id(&self, text: &str, query: &mut Query) -> Result<MessageId, StanzaError> {
+        let id = self.ids.decode(self.source.number, text.trim()).ok_or_else(StanzaError::item_not_found)?;
+        if !query.named.contains(&id) {
+            query.named.push(id);
+        }
+        Ok(id)
+    }
+}
+
+fn read_text(text: String) -> Result<String, StanzaError> {
+    match words(&text).count() {
+        0 => Err(unreadable(FULL_TEXT)),
+        1..=WORDS => Ok(text),
+        _ => {
+            Err(StanzaError::not_acceptable().with_text(format!("at most {WORDS} words may be searched for")))
+        }
+    }
+}
+
+fn value(field: &Element) -> Option<String> {
+    field.find("value", ns::DATA_FORMS).map(Element::content)
+}
+
+/// A message matches a full address when the address that is not the account's is that one (section 4.1.1).
+pub fn is_with(with: &Jid, from: &Option<Jid>, to: &Option<Jid>, own: &BareJid) -> bool {
+    let others = |jid: &&Jid| jid.bare() != *own || with.bare() == *own;
+    [from, to].into_iter().flatten().filter(others).any(|jid| jid == with)
+}
+
+#[cfg(test)]
+mod tests;

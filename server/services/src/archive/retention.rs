@@ -1,0 +1,179 @@
+//! What archives keep for how long: once a day the oldest messages go that are older than
+//! `modules.mam.retention_days`, a slice at a time. One server does it for all that share a store.
+
+use meerkat_base::time::{DAY, Millis};
+use meerkat_config::Config;
+use meerkat_storage::archive::{Keep, Tended};
+use meerkat_storage::jobs::lease::JobLease;
+use meerkat_storage::{AccountNumber, AccountPager, Store, StoreError, Write, Written};
+use xmpp_core::BareJid;
+
+/// Entries that one write deletes: a few milliseconds, between which others are served.
+const SLICE: u32 = 256;
+
+/// A store that drops months keeps them until nobody needs the whole of them. Where that is the domain that keeps
+/// its archives longest, it keeps them up to a month longer, which is not much of so many days; what is not dropped
+/// even so goes in slices, so many days later.
+const MONTHS_FROM_DAYS: u64 = 120;
+const MONTHS_LEFT: Millis = 62 * DAY;
+
+/// The name of this step in the job's cursor, whose position is the last account that is done.
+pub const STEP: &str = "archives";
+
+/// Expires the archives of all domains from the job's cursor on, while this node has the lease. Returns the number of
+/// deleted entries.
+pub async fn keep(turn: &mut JobLease, config: &Config, now: Millis) -> Result<u64, StoreError> {
+    let store = turn.store.clone();
+    let mut dropped = 0;
+    let (domains, resumed) = (domains(config), turn.position(STEP).and_then(|jid| BareJid::parse(jid).ok()));
+    let is_resumed = |domain: &str| resumed.as_ref().is_some_and(|last| last.domain() == domain);
+    let first = domains.iter().position(|(_, domain)| is_resumed(domain)).unwrap_or(0);
+    for (host, domain) in domains.into_iter().skip(first) {
+        let Some(days) = config.retention_days(host).at_most() else { continue };
+        let by_months = store.drops_months() && days >= MONTHS_FROM_DAYS && Some(days) == longest(config);
+        let before = now.saturating_sub(days.saturating_mul(DAY) + if by_months { MONTHS_LEFT } else { 0 });
+        let mut accounts = AccountPager::of(&*store, &domain);
+        accounts.last = resumed.clone().filter(|_| is_resumed(&domain));
+        while let Some(account) = accounts.next().await? {
+            loop {
+                let Some(lease) = turn.take().await? else { return Ok(dropped) };
+                let write = Box::new(slice(account.number, before));
+                match store.write(Write::Under { lease, write }).await? {
+                    Written::Dropped(count) if count > 0 => dropped += count,
+                    _ => break,
+                }
+            }
+            turn.advance(STEP, account.jid.as_str()).await?;
+        }
+    }
+    Ok(dropped)
+}
+
+/// Makes the months to come and drops those that no domain keeps, where the store has such.
+pub async fn tend(turn: &mut JobLease, config: &Config, now: Millis) -> Result<Tended, StoreError> {
+    let Some(lease) = turn.take().await? else { return Ok(Tended::default()) };
+    let before = longest(config).map(|days| now.saturating_sub(days.saturating_mul(DAY)));
+    // AccountPager of routes have no archive for which a month would have to stay.
+    let domains = domains(config)
+        .into_iter()
+        .map(|(_, domain)| domain)
+        .chain([cluster::RESERVED_DOMAIN.to_owned()])
+        .collect();
+    turn.store.tend_archives(&lease, &Keep { domains, before }).await
+}
+
+/// The domains of accounts and of rooms, each behind the served domain whose rule it follows.
+fn domains(config: &Config) -> Vec<(&str, String)> {
+    let of = |host| {
+        std::iter::once(str::to_owned(host))
+            .chain(config.room_domains(host))
+            .map(move |domain| (host, domain))
+    };
+    config.general.hosts.iter().map(|host| host.as_str()).flat_map(of).collect()
+}
+
+/// For how many days the domain keeps that keeps longest; `None`: for ever.
+fn longest(config: &Config) -> Option<u64> {
+    let days = config.general.hosts.iter().map(|host| config.retention_days(host.as_str()).at_most());
+    days.collect::<Option<Vec<u64>>>()?.into_iter().max()
+}
+
+/// Drops what came into an account's archive before then, at an operator's word. Gives how many entries went.
+pub async fn purge(store: &dyn Store, owner: AccountNumber, before: Millis) -> Result<u64, StoreError> {
+    let mut dropped = 0;
+    loop {
+        match store.write(slice(owner, before)).await? {
+            Written::Dropped(count) if count > 0 => dropped += count,
+            _ => return Ok(dropped),
+        }
+    }
+}
+
+fn slice(owner: AccountNumber, before: Millis) -> Write {
+    Write::PurgeArchive { owner, before, limit: SLICE }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use meerkat_storage::archive::{End, Filter};
+    use meerkat_storage::memory::Memory;
+    use meerkat_storage::{Archive, Draft, Job, MessageId, OfflineQueue, Owner, RemoteJidHash, Role};
+
+    use super::*;
+
+    const NOW: Millis = 1_795_261_800_000;
+
+    async fn account(store: &Memory, jid: &str) -> AccountNumber {
+        let jid = BareJid::parse(jid).expect("an address");
+        match store.write(Write::CreateAccount { jid, secrets: vec![], time: 1, roster_epoch: 7 }).await {
+            Ok(Written::Account(number)) => number,
+            other => panic!("{other:?}"),
+        }
+    }
+
+    /// A message a day, the newest today; each is both accounts', and waits for the second.
+    async fn days(store: &Memory, (romeo, juliet): (AccountNumber, AccountNumber), days: u64) {
+        for age in (0..days).rev() {
+            let owner = |account, waits| {
+                let role = Role { waits, archived: true, sent: !waits };
+                Owner { account, role, peer: RemoteJidHash(1) }
+            };
+            let owners = [owner(romeo, false), owner(juliet, true)].into_iter().collect();
+            let draft = Draft { time: NOW - age * DAY, owners, stanza: "<message/>".into() };
+            store.save(vec![draft]).await.expect("saves");
+        }
+    }
+
+    async fn left(store: &Memory, owner: AccountNumber) -> usize {
+        store.archived(owner, &Filter::default(), End::Oldest, 9_999).await.expect("reads").len()
+    }
+
+    #[test]
+    fn months_are_kept_as_long_as_the_domain_that_keeps_longest() {
+        let text = "general.hosts = ['a.example', 'b.example']
+            modules.mam.retention_days = 400
+            [[domain]]\nname = 'b.example'\nmodules.mam.retention_days = ";
+        for (days, expected) in [("10", Some(400)), ("500", Some(500)), ("'none'", None)] {
+            let text = format!("{text}{days}");
+            let config = meerkat_config::parse(&text, std::path::Path::new("test"), &[]);
+            assert_eq!(longest(&config.expect("a configuration")), expected);
+        }
+    }
+
+    #[tokio::test]
+    async fn each_domain_keeps_as_long_as_it_says() {
+        let text = "general.hosts = ['a.example', 'b.example', 'c.example']
+            modules.mam.retention_days = 400
+            [[domain]]\nname = 'b.example'\nmodules.mam.retention_days = 10
+            [[domain]]\nname = 'c.example'\nmodules.mam.retention_days = 'none'";
+        let config = meerkat_config::parse(text, std::path::Path::new("test"), &[]).expect("a configuration");
+        let store = Arc::new(Memory::new());
+        let mut accounts = Vec::new();
+        for host in ["a.example", "b.example", "c.example"] {
+            let pair = (
+                account(&store, &format!("romeo@{host}")).await,
+                account(&store, &format!("juliet@{host}")).await,
+            );
+            days(&store, pair, 1_000).await;
+            accounts.push(pair);
+        }
+        // What is exactly as old as that stays.
+        let dropped = 2 * (1_000 - 401) + 2 * (1_000 - 11);
+        let turn = |holder: &str| JobLease::new(store.clone(), Job::Retention, holder.into());
+        let (mut turn, mut another) = (turn("one"), turn("another"));
+        assert_eq!(keep(&mut turn, &config, NOW).await, Ok(dropped));
+        for ((romeo, juliet), kept) in accounts.into_iter().zip([401, 11, 1_000]) {
+            assert_eq!((left(&store, romeo).await, left(&store, juliet).await), (kept, kept));
+            let waiting = store.waiting(juliet, MessageId(0), 9_999).await.expect("reads");
+            assert_eq!(waiting.len(), 1_000);
+        }
+        assert_eq!(keep(&mut turn, &config, NOW).await, Ok(0));
+        // Another server does nothing until it is its turn.
+        let later = NOW + DAY;
+        assert_eq!(keep(&mut another, &config, later).await, Ok(0));
+        turn.give_back().await;
+        assert_eq!(keep(&mut another, &config, later).await, Ok(4));
+    }
+}

@@ -1,0 +1,252 @@
+//! An account's devices and their tokens (XEP-0484; docs/development/design/clients.md).
+//!
+//! A device's item has no secret: a token is an HMAC of the item's nonce, by a key that is not in the database.
+
+pub mod push;
+mod record;
+
+use std::sync::{Arc, Weak};
+
+use arc_swap::ArcSwap;
+use aws_lc_rs::hmac;
+use base64::Engine;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use meerkat_base::time::{DAY, Millis};
+use meerkat_config::Config;
+use meerkat_router::Router;
+use meerkat_storage::device_mark::{MARK_CHARACTERS, mark_in};
+use meerkat_storage::records::{Collection, decode};
+use meerkat_storage::{AccountNumber, StoreError};
+use xmpp_core::sasl::{AuthError, Mechanism, TokenProof};
+use xmpp_core::stream::{Inline, UserAgent};
+use xmpp_core::{BareJid, Element, date, ns};
+
+use crate::accounts::Directory;
+use record::Token;
+pub use record::{Device, Grant};
+
+const COLLECTION: &str = "device";
+/// Accounts that are read at a time.
+const PAGE: usize = 256;
+
+pub struct Devices {
+    router: Weak<Router>,
+    directory: Arc<Directory>,
+    config: Arc<ArcSwap<Config>>,
+    marks: hmac::Key,
+    tokens: hmac::Key,
+}
+
+/// The thing that a client has shown.
+pub enum Proof {
+    Secret(Grant),
+    /// The nonce of a token, and its device as it was read.
+    Token(String, Box<Device>),
+}
+
+impl Devices {
+    pub fn new(
+        router: &Arc<Router>,
+        directory: Arc<Directory>,
+        config: Arc<ArcSwap<Config>>,
+        stored_key: &[u8],
+        outer_key: &[u8],
+    ) -> Devices {
+        let marks = hmac::Key::new(hmac::HMAC_SHA256, stored_key);
+        let tokens = hmac::Key::new(hmac::HMAC_SHA256, hmac::sign(&marks, outer_key).as_ref());
+        Devices { router: Arc::downgrade(router), directory, config, marks, tokens }
+    }
+
+    /// A device's id, with which its resource ends. It does not betray the id of the user agent.
+    pub fn mark(&self, account: &BareJid, agent: &UserAgent) -> String {
+        hex::encode(
+            &hmac::sign(&self.marks, format!("{account}\0{}", agent.id).as_bytes()).as_ref()
+                [..MARK_CHARACTERS / 2],
+        )
+    }
+
+    /// Gives the server's own proof too. One read and two comparisons, also for a device that is not there.
+    pub async fn verify(
+        &self,
+        account: &BareJid,
+        mark: &str,
+        mechanism: Mechanism,
+        proof: &TokenProof,
+    ) -> Result<(Proof, Vec<u8>), AuthError> {
+        let router = self.router().map_err(|_| AuthError::Unavailable)?;
+        let proves = |nonce: &str| proof.verify(&self.token(account, mark, mechanism.name(), nonce));
+        if self.config.load().has_guests(account.domain()) {
+            let answer = proves("").filter(|_| !router.cluster.find(account).is_empty());
+            return Ok((Proof::Secret(Grant::default()), answer.ok_or(AuthError::CredentialsExpired)?));
+        }
+        let item =
+            router.store.login_item(account, COLLECTION, mark).await.map_err(|_| AuthError::Unavailable)?;
+        let device: Device = item.as_ref().and_then(|item| decode(&item.value).ok()).unwrap_or_default();
+        let [next, current] = [&device.next, &device.current]
+            .map(|token| token.clone().zip(proves(token.as_ref().map_or("", |token| &token.nonce))));
+        let (item, (token, answer)) = item.zip(next.or(current)).ok_or(AuthError::CredentialsExpired)?;
+        if token.expires <= router.now()
+            || !token.grant.holds(&item.salts, self.directory.is_internal(account.domain()))
+        {
+            return Err(AuthError::CredentialsExpired);
+        }
+        // Else whoever has left a company could log in for another month.
+        match Box::pin(self.directory.is_withdrawn(account)).await {
+            Ok(true) => Err(AuthError::CredentialsExpired),
+            Ok(false) if item.banned => Err(AuthError::AccountDisabled),
+            Ok(false) => Ok((Proof::Token(token.nonce, Box::new(device)), answer)),
+            Err(_) => Err(AuthError::Unavailable),
+        }
+    }
+
+    /// Gives `<token/>` if the device is to have a new one. Most logins by token change nothing, and ask no store here.
+    pub async fn record_login(
+        &self,
+        jid: &BareJid,
+        mark: Option<&str>,
+        proof: &Proof,
+        inline: &Inline,
+    ) -> Result<Option<Element>, StoreError> {
+        let (router, config) = (self.router()?, self.config.load_full());
+        let Some(mark) = mark else { return Ok(None) };
+        let account = router.accounts.find(jid).get().await?.ok_or_else(|| StoreError::no_account(jid))?;
+        let now = router.now();
+        let devices = collection(&router, account.number);
+        let element = |mechanism: &str, nonce: &str, expires| {
+            Element::new("token", ns::FAST)
+                .attr("expiry", date::format_utc(expires))
+                .attr("token", self.token(jid, mark, mechanism, nonce))
+        };
+        let given =
+            |token: Option<Token>| token.map(|token| element(&token.mechanism, &token.nonce, token.expires));
+        if account.is_guest() {
+            return Ok(inline.token.map(|mechanism| {
+                element(mechanism.name(), "", now + Millis::from(config.auth.fast.days) * DAY)
+            }));
+        }
+        if let Proof::Token(_, read) = proof {
+            let mut device = read.clone();
+            let token = device.log_in(proof, inline, &config, now);
+            if device == *read {
+                return Ok(given(token));
+            }
+        }
+        let log_in = |device: &mut Option<Device>| match (&device, proof) {
+            (None, Proof::Token(..)) => (false, None),
+            _ => (device.is_none(), device.get_or_insert_default().log_in(proof, inline, &config, now)),
+        };
+        let (is_new, token) = devices.update(mark, log_in).await?;
+        if is_new {
+            self.thin_out(devices, Some(mark), now).await?;
+        }
+        Ok(given(token))
+    }
+
+    /// By their marks, without the tokens and passwords that hold no more.
+    pub async fn list(
+        &self,
+        jid: &BareJid,
+        owner: AccountNumber,
+    ) -> Result<Vec<(String, Device)>, StoreError> {
+        let router = self.router()?;
+        let secrets = router.store.secrets(jid).await?.into_iter().flat_map(|secrets| secrets.by_hash);
+        let salts: Vec<_> = secrets.map(|secret| secret.salt).collect();
+        let holds = |grant: &Grant| grant.holds(&salts, self.directory.is_internal(jid.domain()));
+        let mut all = collection(&router, owner).read_all::<Device>().await?;
+        for (_, device) in &mut all {
+            device.password.take_if(|grant| !holds(grant));
+            for slot in [&mut device.current, &mut device.next] {
+                slot.take_if(|token| token.expires <= router.now() || !holds(&token.grant));
+            }
+        }
+        all.sort_by_key(|(_, device)| device.first_seen);
+        Ok(all)
+    }
+
+    /// Ends its tokens, its wake-ups and its sessions, and gives it as it was. One that knows the password stays listed.
+    pub async fn revoke(
+        &self,
+        jid: &BareJid,
+        owner: AccountNumber,
+        mark: &str,
+    ) -> Result<Option<Device>, StoreError> {
+        let router = self.router()?;
+        let Some((_, device)) = self.list(jid, owner).await?.into_iter().find(|(known, _)| known == mark)
+        else {
+            return Ok(None);
+        };
+        let left = device.password.is_some().then(|| Device { current: None, next: None, ..device.clone() });
+        collection(&router, owner).update(mark, |stored| stored.clone_from(&left)).await?;
+        tracing::info!(%jid, device = mark, "a device was revoked");
+        push::change(&router, jid, owner, &|record| {
+            record.remove(|known| mark_in(&known.device.resource) == Some(mark))
+        })
+        .await?;
+        for entry in sessions_of(&router, jid, mark) {
+            router.kick(entry.session, Some("this device's access was revoked")).await;
+        }
+        Ok(Some(device))
+    }
+
+    /// Removes the expired devices of the next page of accounts. Returns its last account; `None` at the end.
+    pub async fn forget_old(
+        &self,
+        now: Millis,
+        after: AccountNumber,
+    ) -> Result<Option<AccountNumber>, StoreError> {
+        let router = self.router()?;
+        let page = router.store.owners(COLLECTION, after, PAGE).await?;
+        for (owner, _) in &page {
+            self.thin_out(collection(&router, *owner), None, now).await?;
+        }
+        Ok(page.last().map(|(last, _)| *last))
+    }
+
+    /// A script that comes under a new id each time is not to push a phone out.
+    async fn thin_out(
+        &self,
+        devices: Collection<'_>,
+        newcomer: Option<&str>,
+        now: Millis,
+    ) -> Result<(), StoreError> {
+        let settings = self.config.load().modules.devices.clone();
+        let mut all = devices.read_all::<Device>().await?;
+        all.sort_by_key(|(mark, device)| {
+            (Some(mark.as_str()) == newcomer, device.current.is_some(), device.last_seen)
+        });
+        for (place, (mark, device)) in all.iter().rev().enumerate() {
+            if place >= settings.per_account as usize
+                || device.last_seen + Millis::from(settings.forget_days) * DAY < now
+            {
+                devices.remove(mark).await?;
+            }
+        }
+        Ok(())
+    }
+
+    fn token(&self, account: &BareJid, mark: &str, mechanism: &str, nonce: &str) -> String {
+        URL_SAFE_NO_PAD.encode(hmac::sign(
+            &self.tokens,
+            [account.as_str(), mark, mechanism, nonce].join("\0").as_bytes(),
+        ))
+    }
+
+    fn router(&self) -> Result<Arc<Router>, StoreError> {
+        self.router.upgrade().ok_or_else(StoreError::server_stopped)
+    }
+}
+
+/// On whatever node.
+pub fn sessions_of(router: &Router, account: &BareJid, mark: &str) -> Vec<cluster::Entry> {
+    router
+        .cluster
+        .find(account)
+        .iter()
+        .filter(|entry| entry.jid.resource().and_then(mark_in) == Some(mark))
+        .cloned()
+        .collect()
+}
+
+fn collection(router: &Router, owner: AccountNumber) -> Collection<'_> {
+    Collection { store: &*router.store, owner, name: COLLECTION }
+}

@@ -1,0 +1,33 @@
+//! Changes of an account's push registrations (XEP-0357).
+
+use meerkat_router::Router;
+use meerkat_storage::push::{Extensions, PushRecord};
+use meerkat_storage::{AccountNumber, StoreError, Written};
+use parking_lot::Mutex;
+use xmpp_core::BareJid;
+
+/// Changes an account's registrations, and has all nodes know of it.
+pub async fn change(
+    router: &Router,
+    jid: &BareJid,
+    owner: AccountNumber,
+    change: &(dyn Fn(&mut PushRecord) + Sync),
+) -> Result<(), StoreError> {
+    let begun = router.accounts.begin(std::slice::from_ref(jid)).await;
+    let removed = Mutex::new(Vec::new());
+    let change = |record: &mut PushRecord| {
+        let mut ids: Vec<u64> = record.registrations.iter().map(|known| known.device.registration).collect();
+        change(record);
+        ids.retain(|id| record.registrations.iter().all(|known| known.device.registration != *id));
+        *removed.lock() = ids;
+    };
+    let written = PushRecord::update(&*router.store, owner, &change).await.map(|()| Written::Done);
+    begun.end(&written, &[]).await;
+    router.refresh_account(jid).await;
+    written?;
+    for id in removed.into_inner() {
+        // The change stands in any case: extensions without a registration are never read.
+        let _ = Extensions::default().write(&*router.store, owner, id).await;
+    }
+    Ok(())
+}

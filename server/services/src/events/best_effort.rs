@@ -1,0 +1,53 @@
+//! Events that may be lost: a bounded buffer between those who see them and the task that sends them.
+
+use std::sync::Arc;
+
+use meerkat_base::time::Millis;
+use meerkat_storage::events::EventStream;
+use meerkat_telemetry::events::EventMetrics;
+use parking_lot::Mutex;
+use tokio::sync::mpsc;
+
+use super::format::{EventFormatter, Passing};
+
+/// How many are made into events before anybody else has a turn.
+const BATCH: usize = 256;
+
+pub struct BestEffortEvents {
+    offers: mpsc::Sender<(Passing, Millis)>,
+    /// Until it is taken by who sends them.
+    offered: Mutex<Option<mpsc::Receiver<(Passing, Millis)>>>,
+    metrics: Arc<EventMetrics>,
+}
+
+impl BestEffortEvents {
+    pub fn new(most: usize, metrics: Arc<EventMetrics>) -> BestEffortEvents {
+        let (offers, offered) = mpsc::channel(most.max(1));
+        BestEffortEvents { offers, offered: Mutex::new(Some(offered)), metrics }
+    }
+
+    /// Never waits. What there is no room for is lost, and counted.
+    pub fn offer(&self, passing: Passing, time: Millis) {
+        if self.offers.try_send((passing, time)).is_err() {
+            self.metrics.lost.add(1);
+        }
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.offers.capacity() == self.offers.max_capacity()
+    }
+
+    pub(super) async fn send(&self, formatter: &EventFormatter, stream: &dyn EventStream) {
+        let offered = self.offered.lock().take();
+        let Some(mut offered) = offered else { return };
+        let mut batch = Vec::with_capacity(BATCH);
+        while offered.recv_many(&mut batch, BATCH).await > 0 {
+            for (passing, time) in batch.drain(..) {
+                if stream.takes(passing.topic()) {
+                    stream.offer(formatter.passing(&passing, time));
+                }
+            }
+            tokio::task::yield_now().await;
+        }
+    }
+}

@@ -1,0 +1,230 @@
+//! Invitations (XEP-0401). Each is an item of an account of the server's own, under a hash of its token.
+
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
+use arc_swap::ArcSwap;
+use meerkat_base::random::random_id;
+use meerkat_base::time::{DAY, Millis};
+use meerkat_config::{Config, DirectoryKind};
+use meerkat_router::peers::NodeCommand;
+use meerkat_router::{Router, stanza_error};
+use meerkat_storage::invites::Invite;
+use meerkat_storage::records::Collection;
+use meerkat_storage::subscription::Verb;
+use meerkat_storage::{RosterLimits, Store, StoreError, Write};
+use sha2::{Digest, Sha256};
+use xmpp_core::{BareJid, Stanza, StanzaError, Type, ns};
+
+use crate::uploads::Uploads;
+
+const COLLECTION: &str = "invite";
+/// A node that does not hear of a new one in this time finds it within a minute.
+const ANNOUNCED: Duration = Duration::from_secs(1);
+
+pub struct Invites {
+    router: Weak<Router>,
+    store: Arc<dyn Store>,
+    config: Arc<ArcSwap<Config>>,
+    uploads: Arc<Uploads>,
+    /// The end of the last invitation that makes an account, as far as this node has read.
+    open_until: AtomicU64,
+}
+
+pub struct Link {
+    pub uri: String,
+    pub page: Option<String>,
+    pub expires: Millis,
+}
+
+impl Invites {
+    pub fn new(router: &Arc<Router>, config: Arc<ArcSwap<Config>>, uploads: Arc<Uploads>) -> Invites {
+        Invites {
+            router: Arc::downgrade(router),
+            store: router.store.clone(),
+            config,
+            uploads,
+            open_until: AtomicU64::new(0),
+        }
+    }
+
+    pub fn expects_somebody(&self, now: Millis) -> bool {
+        self.open_until.load(Ordering::Relaxed) > now
+    }
+
+    /// It is given its end here.
+    pub async fn create(&self, mut invite: Invite) -> Result<Link, StanzaError> {
+        let failed = |error: StoreError| stanza_error(&error);
+        let router = self.router().map_err(failed)?;
+        let config = self.config.load_full();
+        self.check(&mut invite, &config).await?;
+        invite.expires = router.now() + Millis::from(config.modules.invites.days) * DAY;
+        let token = random_id();
+        let owner = router.reserved_account(&account()).await.map_err(failed)?;
+        Collection { store: &*self.store, owner, name: COLLECTION }
+            .update(&id_of(&token), |stored| *stored = Some(invite.clone()))
+            .await
+            .map_err(failed)?;
+        if invite.registers {
+            router.command_all(&NodeCommand::ReadInvites, ANNOUNCED).await;
+        }
+        let page = self.uploads.http_url(&invite.domain).map(|base| format!("{base}/invite/#{token}"));
+        Ok(Link { uri: invite.uri(&token), page, expires: invite.expires })
+    }
+
+    /// Prepares its username too.
+    async fn check(&self, invite: &mut Invite, config: &Config) -> Result<(), StanzaError> {
+        let settings = &config.modules.invites;
+        let domain = &invite.domain;
+        let failed = |error: StoreError| stanza_error(&error);
+        let open = self.list().await.map_err(failed)?;
+        let is_counted =
+            invite.inviter.as_ref().is_some_and(|inviter| !config.general.admins.contains(inviter));
+        let refuse = |why: String| Err(StanzaError::not_allowed().with_text(why));
+        if !settings.enabled {
+            return refuse("modules.invites is not enabled".to_owned());
+        }
+        if config.host(domain).is_none() {
+            return refuse(format!("this server does not serve the domain {domain}"));
+        }
+        if invite.registers && config.directory(domain) != DirectoryKind::Internal {
+            return refuse(format!("the accounts of {domain} are not made here"));
+        }
+        if is_counted
+            && open.iter().filter(|(_, other)| other.inviter == invite.inviter).count()
+                >= settings.per_account as usize
+        {
+            return Err(StanzaError::resource_constraint_wait()
+                .with_text(format!("an account has at most {} open invitations", settings.per_account)));
+        }
+        let Some(name) = &invite.username else { return Ok(()) };
+        let jid = BareJid::new(Some(name), domain).map_err(|_| {
+            StanzaError::jid_malformed().with_text(format!("{name} cannot stand in front of an @"))
+        })?;
+        if open.iter().any(|(_, other)| other.reserves(&jid))
+            || self.store.account(&jid).await.map_err(failed)?.is_some()
+        {
+            return Err(StanzaError::conflict().with_text(format!("{jid} is taken")));
+        }
+        invite.username = jid.local().map(str::to_owned);
+        Ok(())
+    }
+
+    /// `None` unless it is open, and its inviter is not banned.
+    pub async fn find(&self, token: &str) -> Result<Option<Invite>, StoreError> {
+        let (Some(all), now) = (self.collection().await?, self.router()?.now()) else { return Ok(None) };
+        let invite = all.read::<Invite>(&id_of(token)).await?.filter(|invite| invite.is_open(now));
+        let Some(inviter) = invite.as_ref().and_then(|invite| invite.inviter.as_ref()) else {
+            return Ok(invite);
+        };
+        Ok(self.store.account(inviter).await?.filter(|inviter| inviter.banned.is_none()).and(invite))
+    }
+
+    /// Takes a use with -1, and gives it back with 1. False: none was left; of two who want the last, one has it.
+    pub async fn change_uses(&self, token: &str, by: i32) -> Result<bool, StoreError> {
+        let Some(all) = self.collection().await? else { return Ok(false) };
+        let change = |invite: &mut Option<Invite>| {
+            invite
+                .as_mut()
+                .and_then(|invite| invite.uses.checked_add_signed(by).map(|left| invite.uses = left))
+        };
+        Ok(all.update(&id_of(token), change).await?.is_some())
+    }
+
+    pub async fn is_reserved(&self, jid: &BareJid) -> Result<bool, StoreError> {
+        Ok(self.expects_somebody(self.router()?.now())
+            && self.list().await?.iter().any(|(_, invite)| invite.reserves(jid)))
+    }
+
+    /// The open ones, by their ids.
+    pub async fn list(&self) -> Result<Vec<(String, Invite)>, StoreError> {
+        let (Some(all), now) = (self.collection().await?, self.router()?.now()) else {
+            return Ok(Vec::new());
+        };
+        let mut open = all.read_all::<Invite>().await?;
+        open.retain(|(_, invite)| invite.is_open(now));
+        let ends = open.iter().filter(|(_, invite)| invite.registers).map(|(_, invite)| invite.expires);
+        self.open_until.store(ends.max().unwrap_or_default(), Ordering::Relaxed);
+        Ok(open)
+    }
+
+    /// Gives their number.
+    pub async fn remove(&self, goes: impl Fn(&str, &Invite) -> bool) -> Result<usize, StoreError> {
+        let Some(all) = self.collection().await? else { return Ok(0) };
+        let mut going = all.read_all().await?;
+        going.retain(|(id, invite)| goes(id, invite));
+        for (id, _) in &going {
+            all.remove(id).await?;
+        }
+        Ok(going.len())
+    }
+
+    async fn collection(&self) -> Result<Option<Collection<'_>>, StoreError> {
+        Ok(self.store.account(&account()).await?.map(|own| Collection {
+            store: &*self.store,
+            owner: own.number,
+            name: COLLECTION,
+        }))
+    }
+
+    fn router(&self) -> Result<Arc<Router>, StoreError> {
+        self.router.upgrade().ok_or_else(StoreError::server_stopped)
+    }
+
+    /// Approves a subscription request that has a token (XEP-0379), ahead of it (RFC 6121 section 3.4) and with one in return.
+    pub async fn approve(&self, request: &Stanza, router: &Arc<Router>) -> Option<()> {
+        let preauth = request.payload.get("preauth", ns::PREAUTH)?;
+        let from = request.from.as_ref()?;
+        let inviter = request.to.as_ref()?.bare();
+        let token = preauth.attribute("token")?;
+        self.find(token)
+            .await
+            .ok()?
+            .filter(|invite| invite.subscribes && invite.inviter.as_ref() == Some(&inviter))?;
+        router
+            .accounts
+            .find(&inviter)
+            .get()
+            .await
+            .ok()?
+            .filter(|account| !account.blocks(from) && !account.shows_presence_to(&from.bare()))?;
+        if self.change_uses(token, -1).await.ok()? {
+            self.subscribe(Verb::Subscribed, &inviter, &from.bare(), router).await;
+            self.subscribe(Verb::Subscribe, &inviter, &from.bare(), router).await;
+        }
+        Some(())
+    }
+
+    /// Asks for a subscription, or approves one, in the name of an account of this server.
+    pub async fn subscribe(&self, verb: Verb, from: &BareJid, to: &BareJid, router: &Arc<Router>) {
+        let (config, mut request) = (self.config.load_full(), Vec::new());
+        // Only a request is stored. Without a stanza, the router generates the presence of the verb's type.
+        if verb == Verb::Subscribe {
+            Stanza::presence(Type::Subscribe).with_from(from.jid()).with_to(to.jid()).write(&mut request);
+        }
+        let write = Write::Subscribe {
+            from_is_local: true,
+            to_is_local: router.is_served(to.domain()),
+            from: from.clone(),
+            to: to.clone(),
+            verb,
+            stanza: request.into(),
+            limits: RosterLimits {
+                items: config.limits.roster_items,
+                requests: config.limits.subscription_requests,
+            },
+        };
+        if let Err(error) = Box::pin(router.change_rosters(&[from.clone(), to.clone()], write)).await {
+            tracing::info!(%from, %to, %error, "an invitation has made no contact");
+        }
+    }
+}
+
+fn id_of(token: &str) -> String {
+    hex::encode(&Sha256::digest(token)[..16])
+}
+
+fn account() -> BareJid {
+    BareJid::new(Some("invites"), cluster::RESERVED_DOMAIN).expect("a constant address")
+}

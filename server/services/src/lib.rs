@@ -1,0 +1,15 @@
+//! State that modules, transports and the admin interface share: accounts, devices, invitations, uploads, archives,
+//! events and ACME.
+//!
+//! Services use the router and the storage traits. They depend on no module, listener or backend.
+
+pub mod accounts;
+pub mod acme;
+pub mod archive;
+pub mod bytestreams;
+pub mod devices;
+pub mod domains;
+pub mod events;
+pub mod invites;
+mod sealed;
+pub mod uploads;

@@ -1,0 +1,172 @@
+//! The commands of `meerkatctl` for `general.admins` in a client (XEP-0050): the description of the command line is the form,
+//! and the filled form becomes a command line.
+
+pub mod service_administration;
+
+use std::sync::{Arc, LazyLock, Weak};
+
+use clap::{Arg, ArgAction, FromArgMatches, Subcommand};
+use meerkat_base::future::Fut;
+use meerkat_router::hooks::Iq;
+use meerkat_router::hooks::ad_hoc::{Commands, Completed, Offered};
+use meerkat_router::{Router, wait};
+use serde_json::Value;
+use xmpp_core::forms::{self, Submitted};
+use xmpp_core::{Element, StanzaError, ns};
+
+use super::socket::connection::Output;
+use super::socket::protocol::{Code, Refusal};
+use super::{Admin, Command};
+
+const FORM_TYPE: &str = "urn:meerkat:ctl";
+/// Categories, and single commands. None of them stops a server, changes a cluster or reads a file; a new category is not
+/// offered until it stands here.
+const OFFERED: &str = "session roster muc pubsub stanza s2s device invite events upload \
+    account#registerUser account#removeUser account#changeUserPassword account#checkPassword account#checkUser \
+    account#listUsers account#countUsers account#banUser account#unbanUser mam#count mam#purge \
+    server#status server#version server#getLoglevel server#setLoglevel domain#list domain#details domain#enable \
+    domain#disable cluster#list cluster#status cluster#sessions";
+
+static TOOL: LazyLock<clap::Command> =
+    LazyLock::new(|| Command::augment_subcommands(clap::Command::new("meerkatctl")));
+/// The node `CATEGORY#COMMAND`, a name for people, and the description.
+static ALL: LazyLock<Vec<(String, String, &clap::Command)>> = LazyLock::new(|| {
+    let mut all = Vec::new();
+    for (category, command) in TOOL
+        .get_subcommands()
+        .flat_map(|category| category.get_subcommands().map(|command| (category.get_name(), command)))
+    {
+        let node = format!("{category}#{}", command.get_name());
+        if OFFERED.split(' ').any(|offered| offered == category || offered == node) {
+            all.push((node, format!("{category}: {}", first_sentence(command.get_about())), command));
+        }
+    }
+    all
+});
+
+pub struct OperatorCommands(pub Weak<Admin>);
+
+impl Commands for OperatorCommands {
+    fn offered(&self, iq: &Iq<'_>) -> Vec<Offered> {
+        let is_allowed = self.0.upgrade().is_some_and(|admin| iq.is_from_admin(&admin.node.config()));
+        let all = service_administration::offered()
+            .chain(ALL.iter().map(|(node, name, _)| (node.as_str(), name.as_str())));
+        all.map(|(node, name)| Offered { node, name, is_allowed }).collect()
+    }
+
+    fn form(&self, node: &str) -> Option<Element> {
+        let Some(arguments) = arguments(node) else { return service_administration::form(node) };
+        (!arguments.is_empty())
+            .then(|| forms::form("form", FORM_TYPE).children(arguments.into_iter().map(field)))
+    }
+
+    fn execute<'a>(
+        &'a self,
+        node: &'a str,
+        form: Submitted<'a>,
+        iq: &'a Iq<'a>,
+        _: &'a Arc<Router>,
+    ) -> Fut<'a, Completed> {
+        Box::pin(async move {
+            let admin = self.0.upgrade().ok_or_else(wait)?;
+            tracing::info!(admin = %iq.from, node, "an admin gives a command");
+            let Some(arguments) = arguments(node) else {
+                return service_administration::execute(node, form, iq.to(), &admin).await;
+            };
+            let (mut options, mut positional) = (Vec::new(), vec!["--".to_owned()]);
+            for argument in arguments {
+                let values =
+                    form.values(var(argument)).into_iter().flatten().filter(|value| !value.is_empty());
+                match (argument.get_long(), argument.get_action()) {
+                    (Some(long), ArgAction::SetTrue) => {
+                        options.extend((form.boolean(long)? == Some(true)).then(|| format!("--{long}")))
+                    }
+                    (Some(long), _) => options.extend(values.map(|value| format!("--{long}={value}"))),
+                    (None, _) => positional.extend(values),
+                }
+            }
+            let (results, notes) = run(node, [options, positional].concat(), &admin).await?;
+            let lines = results.iter().map(|result| {
+                forms::value(result.as_str().map_or_else(|| result.to_string(), str::to_owned))
+            });
+            Ok([
+                notes,
+                vec![
+                    forms::form("result", FORM_TYPE)
+                        .child(forms::field("text-multi", "result", "Result").children(lines)),
+                ],
+            ]
+            .concat())
+        })
+    }
+}
+
+/// Gives the result or the items of a list, and notes for a person.
+pub(super) async fn run(
+    node: &str,
+    arguments: Vec<String>,
+    admin: &Arc<Admin>,
+) -> Result<(Vec<Value>, Vec<Element>), StanzaError> {
+    let words = ["meerkatctl"].into_iter().chain(node.split('#')).map(str::to_owned).chain(arguments);
+    let command = TOOL
+        .clone()
+        .try_get_matches_from(words)
+        .and_then(|matches| Command::from_arg_matches(&matches))
+        .map_err(|error| {
+            let text = error.to_string().split("\n\n").next().unwrap_or_default().replace("error: ", "");
+            StanzaError::bad_request().with_text(text).with_extra(Element::new("bad-payload", ns::COMMANDS))
+        })?;
+    let (mut output, note) = (Output::in_memory(), |type_, text: &str| {
+        Element::new("note", ns::COMMANDS).attr("type", type_).text(text)
+    });
+    match (Box::pin(command.run(admin, &mut output)).await, output.into_items()) {
+        (Ok(Some(result)), _) => Ok((
+            vec![result.clone()],
+            result["message"].as_str().map(|text| note("info", text)).into_iter().collect(),
+        )),
+        (Ok(None), items) => Ok((items, Vec::new())),
+        (Err(refusal), items) if items.is_empty() => Err(stanza_error(refusal)),
+        (Err(refusal), items) => Ok((items, vec![note("warn", &refusal.message)])),
+    }
+}
+
+fn arguments(node: &str) -> Option<Vec<&'static Arg>> {
+    let (.., command) = ALL.iter().find(|(known, ..)| known == node)?;
+    Some(command.get_arguments().filter(|argument| var(argument) != "password-stdin").collect())
+}
+
+fn var(argument: &Arg) -> &str {
+    argument.get_long().unwrap_or(argument.get_id().as_str())
+}
+
+fn field(argument: &Arg) -> Element {
+    let options = argument.get_possible_values();
+    let type_ = match argument.get_action() {
+        ArgAction::SetTrue => "boolean",
+        ArgAction::Append => "text-multi",
+        _ if argument.get_id().as_str().ends_with("password") => "text-private",
+        _ if options.is_empty() => "text-single",
+        _ => "list-single",
+    };
+    forms::field(type_, var(argument), &first_sentence(argument.get_help()))
+        .children((argument.is_required_set() && type_ != "boolean").then(forms::required))
+        .children(
+            options.iter().filter(|_| type_ == "list-single").map(|option| forms::option(option.get_name())),
+        )
+}
+
+/// The others are about shells.
+fn first_sentence(help: Option<&clap::builder::StyledStr>) -> String {
+    let text = help.map(ToString::to_string).unwrap_or_default().replace("? ", "?. ");
+    text.split(". ").next().unwrap_or_default().to_owned()
+}
+
+fn stanza_error(Refusal { code, message }: Refusal) -> StanzaError {
+    let error = match code {
+        Code::Exists => StanzaError::conflict(),
+        Code::NotFound => StanzaError::item_not_found(),
+        Code::Limit | Code::Busy | Code::Unavailable => wait(),
+        _ => StanzaError::bad_request(),
+    };
+    error.with_text(message)
+}

@@ -1,0 +1,31 @@
+//! `meerkatctl cluster bootstrap` of a server that is stopped.
+
+use std::sync::Arc;
+
+use meerkat_telemetry::metrics::Metrics;
+
+use super::Place;
+use crate::data_lock::DataLock;
+use crate::membership;
+
+/// A sentence: what was done, or why not.
+pub fn force_new_cluster(place: &Place, force: bool) -> Result<String, String> {
+    // The one TLS provider; whoever asks for the default gets this one.
+    let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
+    let (mut config, data_dir) = place.read()?;
+    let _exclusive = DataLock::for_offline_command(&data_dir).map_err(|error| error.to_string())?;
+    config.settle(data_dir.clone());
+    let around = membership::read_environment(&meerkat_config::environment(), &data_dir)?;
+    let plan = membership::plan(&around, &config.cluster).map_err(|error| error.to_string())?;
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+    runtime.map_err(|error| error.to_string())?.block_on(async {
+        let opened = meerkat_backends::open(&config, &data_dir, Arc::new(Metrics::default())).await;
+        let store = opened.map_err(|error| error.to_string())?;
+        let begun = match store.is_shared() {
+            true => membership::force_new_cluster(&plan, &data_dir, &*store, force).await,
+            false => return Err(format!("{} keeps its accounts for itself: it has no cluster", plan.name)),
+        };
+        store.close().await;
+        begun.map_err(|error| error.to_string())
+    })
+}

@@ -1,0 +1,373 @@
+//! The operator's commands to the store's database that need no server: `meerkatctl db ...`. They read the
+//! configuration that a server would read.
+
+#[cfg(feature = "sqlite")]
+mod backup;
+mod force_new_cluster;
+pub mod output;
+
+use std::io::IsTerminal;
+use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
+
+use meerkat_backends::maintenance::status::{self, Accepted, Status};
+use meerkat_config::{Config, MainStore, permissions};
+use meerkat_storage::SchemaStatus;
+use serde::Serialize;
+use serde_json::Value;
+use xmpp_core::date::format_utc;
+
+use crate::admin::SOCKET_NAME;
+use crate::data_lock::DataLock;
+use crate::membership;
+pub use force_new_cluster::force_new_cluster;
+
+#[derive(clap::Subcommand)]
+pub enum DatabaseCommand {
+    /// What the database is, where, its schema, and how much is in it
+    Status(Place),
+    /// Add to its schema what this version needs, as a starting server does; older servers can still use it
+    Migrate {
+        /// Finish the upgrade too: no server of an earlier release can use the database any more
+        #[arg(long)]
+        finish: bool,
+        #[command(flatten)]
+        place: Place,
+    },
+    /// Look for what contradicts itself: 0 when there is nothing, 1 with what was found
+    Check(Place),
+    /// Accept a PostgreSQL database that replaced the previous one on purpose, as after pg_upgrade or a restore
+    Accept(Place),
+    /// Copy everything into an empty database of another kind; run again, it goes on where it was cut off
+    Copy {
+        /// The store to read: storage.sqlite.path
+        #[arg(long)]
+        from: From,
+        /// The store to fill: storage.postgres.url
+        #[arg(long)]
+        to: To,
+        #[command(flatten)]
+        place: Place,
+    },
+    /// Save a server on SQLite into a new folder, while it runs or not: database, uploads, old messages in files
+    Backup {
+        /// The folder to create, with its parents; or - to write a tar archive to standard output
+        folder: PathBuf,
+        /// Only the database
+        #[arg(long)]
+        without_files: bool,
+        #[command(flatten)]
+        place: Place,
+    },
+    /// Restore a backup of SQLite while the server is stopped
+    Restore {
+        /// The folder that `db backup` created; or - to read a tar archive from standard input
+        folder: PathBuf,
+        /// Restore over existing data; the old database is kept with the suffix .replaced
+        #[arg(long)]
+        replace: bool,
+        #[command(flatten)]
+        place: Place,
+    },
+    /// Delete the cluster state of this stopped node, as a restore of PostgreSQL requires; it rejoins as a new node
+    #[command(name = "forgetCluster", alias = "forget-cluster")]
+    ForgetCluster(Place),
+}
+
+/// What can be copied.
+#[derive(Clone, Copy, clap::ValueEnum)]
+pub enum From {
+    Sqlite,
+}
+
+/// And where to.
+#[derive(Clone, Copy, clap::ValueEnum)]
+pub enum To {
+    Postgres,
+}
+
+/// Which configuration says where the database is.
+#[derive(Default, Clone, clap::Args)]
+pub struct Place {
+    /// The configuration file [default: the one that a server would read]
+    #[arg(long, value_name = "FILE")]
+    config: Option<PathBuf>,
+    /// The data folder [default: the one that a server would use]
+    #[arg(long, value_name = "DIR")]
+    data: Option<PathBuf>,
+}
+
+/// What came of it: for machines, for people, and whether it is bad news.
+pub struct Outcome {
+    pub result: Value,
+    pub lines: Vec<String>,
+    pub is_bad: bool,
+}
+
+impl DatabaseCommand {
+    pub fn name(&self) -> &'static str {
+        match self {
+            DatabaseCommand::Status(_) => "status",
+            DatabaseCommand::Migrate { .. } => "migrate",
+            DatabaseCommand::Check(_) => "check",
+            DatabaseCommand::Accept(_) => "accept",
+            DatabaseCommand::Copy { .. } => "copy",
+            DatabaseCommand::Backup { .. } => "backup",
+            DatabaseCommand::Restore { .. } => "restore",
+            DatabaseCommand::ForgetCluster(_) => "forgetCluster",
+        }
+    }
+
+    pub fn place(&self) -> &Place {
+        match self {
+            DatabaseCommand::Status(place)
+            | DatabaseCommand::Migrate { place, .. }
+            | DatabaseCommand::Check(place)
+            | DatabaseCommand::Accept(place)
+            | DatabaseCommand::ForgetCluster(place)
+            | DatabaseCommand::Copy { place, .. }
+            | DatabaseCommand::Backup { place, .. }
+            | DatabaseCommand::Restore { place, .. } => place,
+        }
+    }
+
+    /// Whether standard output carries an archive, and therefore no messages.
+    pub fn writes_archive(&self) -> bool {
+        matches!(self, DatabaseCommand::Backup { folder, .. } if is_stream(folder))
+    }
+
+    pub fn reads_archive(&self) -> bool {
+        matches!(self, DatabaseCommand::Restore { folder, .. } if is_stream(folder))
+    }
+
+    /// Is it the end of an upgrade, of a file that one server has for itself?
+    pub fn finishes_a_file(&self) -> bool {
+        let DatabaseCommand::Migrate { finish: true, place } = self else { return false };
+        place.read().is_ok_and(|(config, _)| config.storage.main == MainStore::Sqlite)
+    }
+
+    /// How the same database is.
+    pub fn to_status(&self) -> DatabaseCommand {
+        DatabaseCommand::Status(self.place().clone())
+    }
+
+    /// The error is a sentence.
+    pub fn run(self) -> Result<Outcome, String> {
+        // The one TLS provider; whoever asks for the default gets this one.
+        let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+        let runtime = runtime.map_err(|error| error.to_string())?;
+        let (config, data_dir) = self.place().read()?;
+        runtime.block_on(self.perform(&config, &data_dir)).map_err(|error| {
+            // Commands to PostgreSQL may run on any machine, and a message of several lines has its explanation.
+            let denied = permissions::audit(&config, &data_dir);
+            let is_relevant = config.storage.main == MainStore::Sqlite && !error.contains('\n');
+            permissions::explain(&error, denied.filter(|_| is_relevant))
+        })
+    }
+
+    async fn perform(self, config: &Config, data_dir: &Path) -> Result<Outcome, String> {
+        match self {
+            DatabaseCommand::Status(_) => status::status(config, data_dir).await.map(|status| shown(&status)),
+            DatabaseCommand::Migrate { finish: false, .. } => {
+                status::migrate(config, data_dir).await.map(|status| shown(&status))
+            }
+            DatabaseCommand::Migrate { finish: true, .. } => {
+                status::finish(config, data_dir).await.map(|status| shown(&status))
+            }
+            DatabaseCommand::Check(_) => match status::check(config, data_dir).await {
+                Ok(findings) => {
+                    status::schema_status(config, data_dir).await.map(|schema| found(findings, schema))
+                }
+                Err(error) => Err(error),
+            },
+            DatabaseCommand::Accept(_) => {
+                status::accept(config, data_dir).await.map(|found| accepted(&found))
+            }
+            DatabaseCommand::Copy { from: From::Sqlite, to: To::Postgres, .. } => {
+                let mut bar = Bar::default();
+                let copied = status::copy(config, data_dir, &mut |thousandths| bar.tell(thousandths)).await;
+                bar.clear();
+                copied.map(|mut lines| {
+                    let result = serde_json::json!({ "copied": lines });
+                    if config.storage.main != MainStore::Postgres {
+                        lines.push("Now set storage.main = \"postgres\" and start the server.".to_owned());
+                    }
+                    Outcome { result, lines, is_bad: false }
+                })
+            }
+            DatabaseCommand::ForgetCluster(_) => return forget_cluster(data_dir),
+            #[cfg(feature = "sqlite")]
+            DatabaseCommand::Backup { folder, without_files, .. } => {
+                return backup::save(config, data_dir, &folder, !without_files).await;
+            }
+            #[cfg(feature = "sqlite")]
+            DatabaseCommand::Restore { folder, replace, .. } => {
+                return backup::restore(config, data_dir, &folder, replace).await;
+            }
+            #[cfg(not(feature = "sqlite"))]
+            DatabaseCommand::Backup { .. } | DatabaseCommand::Restore { .. } => {
+                return Err("this binary was built without SQLite: build with `--features sqlite`".to_owned());
+            }
+        }
+        .map_err(|error| error.to_string())
+    }
+}
+
+/// Whether the argument stands for standard input or output.
+fn is_stream(folder: &Path) -> bool {
+    folder.as_os_str() == "-"
+}
+
+fn forget_cluster(data_dir: &Path) -> Result<Outcome, String> {
+    let _exclusive = DataLock::for_offline_command(data_dir).map_err(|error| error.to_string())?;
+    let folder = membership::ClusterFolder::of(data_dir);
+    let name = folder.folder().display();
+    let deleted = folder.delete().map_err(|error| {
+        let denied =
+            permissions::Denied::writing(folder.folder()).or_else(|| permissions::Denied::writing(data_dir));
+        permissions::explain(&format!("failed to delete {name}: {error}"), denied)
+    })?;
+    let message = match deleted {
+        true => format!("Deleted {name}. At its next start this node joins as a new node."),
+        false => format!("{name} does not exist. This node has no cluster state."),
+    };
+    let result = serde_json::json!({ "deleted": deleted, "message": message });
+    Ok(Outcome { result, lines: vec![message], is_bad: false })
+}
+
+impl Place {
+    /// What `--config` said.
+    pub fn config_option(&self) -> Option<&Path> {
+        self.config.as_deref()
+    }
+
+    /// What `--data` said.
+    pub fn data_option(&self) -> Option<&Path> {
+        self.data.as_deref()
+    }
+
+    /// The data folder that a server with this configuration would have.
+    pub fn data_dir(&self, config: &Config) -> PathBuf {
+        meerkat_config::data_dir(self.data.as_deref(), &meerkat_config::environment(), config)
+    }
+
+    /// Where a server would have its control socket that is started so; `None` where the options say nothing of it.
+    pub fn socket(&self) -> Option<PathBuf> {
+        let named = self.config.is_some() || self.data.is_some();
+        let environment = meerkat_config::environment();
+        let config = || {
+            let file =
+                meerkat_config::config_file(self.config.as_deref(), self.data.as_deref(), &environment);
+            meerkat_config::load(file.as_deref(), &environment).unwrap_or_default()
+        };
+        named.then(|| self.data_dir(&config()).join(SOCKET_NAME))
+    }
+
+    fn read(&self) -> Result<(Config, PathBuf), String> {
+        let environment = meerkat_config::environment();
+        let file = meerkat_config::config_file(self.config.as_deref(), self.data.as_deref(), &environment);
+        let mut config =
+            meerkat_config::load(file.as_deref(), &environment).map_err(|problems| problems.to_string())?;
+        let data_dir = meerkat_config::data_dir(self.data.as_deref(), &environment, &config);
+        config.storage.choose_main(&data_dir, meerkat_backends::maintenance::status::sqlite_has_data);
+        Ok((config, data_dir))
+    }
+}
+
+/// How far a copy is, on standard error.
+#[derive(Default)]
+struct Bar {
+    told: Option<Instant>,
+}
+
+impl Bar {
+    fn tell(&mut self, thousandths: u64) {
+        if !std::io::stderr().is_terminal() {
+            if self.told.is_none_or(|told| told.elapsed() >= TELL_EVERY) {
+                eprintln!("{} %", thousandths / 10);
+                self.told = Some(Instant::now());
+            }
+            return;
+        }
+        let full = (thousandths / 25).min(40) as usize;
+        eprint!("\r[{}{}] {:3} %", "#".repeat(full), " ".repeat(40 - full), thousandths / 10);
+    }
+
+    fn clear(&self) {
+        if std::io::stderr().is_terminal() {
+            eprint!("\r\x1b[K");
+        }
+    }
+}
+
+/// Where it is no terminal that is told.
+const TELL_EVERY: Duration = Duration::from_secs(5);
+
+fn shown(status: &Status) -> Outcome {
+    let schema = status.schema_status();
+    let schema = match schema.version {
+        0 => {
+            format!("none yet: `meerkatctl db migrate`, or a starting server, makes schema {}", schema.newest)
+        }
+        _ => schema.to_string(),
+    };
+    let line = |name: &str, value: &str| format!("{name:<10}{value}");
+    let mut lines = vec![
+        line("store", &format!("{}, {}", status.store, status.software)),
+        line("place", &status.place),
+        line("schema", &schema),
+        line("size", &format!("{} MB", status.bytes.div_ceil(1 << 20))),
+        line("accounts", &status.accounts.to_string()),
+        line("messages", &status.messages.to_string()),
+        line("waiting", &status.waiting.to_string()),
+    ];
+    if status.schema_status().can_be_finished() {
+        let by_itself = match status.finishes {
+            Some(time) => format!("from {} on by itself, or at once by", format_utc(time)),
+            None => "by".to_owned(),
+        };
+        lines.push(line("finish", &format!("{by_itself} `meerkatctl db migrate --finish`")));
+    }
+    lines.extend(status.servers.iter().map(|server| {
+        let older =
+            if i64::from(server.knows) < status.newest_schema { ", and is to be upgraded" } else { "" };
+        line("server", &format!("{} knows schema {}{older}", server.name, server.knows))
+    }));
+    lines.extend(status.unindexed.map(|messages| match messages {
+        0 => line("words", "of all messages can be found"),
+        _ => line("words", &format!("of {messages} messages cannot be found yet")),
+    }));
+    lines.extend(status.leases.iter().map(|held| {
+        let since = format_utc(held.since);
+        line("job", &format!("{}: {} since {since}, epoch {}", held.job, held.holder, held.epoch))
+    }));
+    Outcome { result: json(status), lines, is_bad: false }
+}
+
+fn accepted(database: &Accepted) -> Outcome {
+    let Accepted { host, system, timeline, .. } = database;
+    let lines = vec![
+        format!("Accepted the database at {host} (system identifier {system}, timeline {timeline})."),
+        "All nodes now refuse the previous database. Running nodes need no restart.".to_owned(),
+    ];
+    Outcome { result: json(database), lines, is_bad: false }
+}
+
+fn found(findings: Vec<String>, schema: SchemaStatus) -> Outcome {
+    let is_bad = !findings.is_empty();
+    let mut lines = if is_bad { findings.clone() } else { vec!["nothing contradicts itself".to_owned()] };
+    // An upgrade that is under way is no fault.
+    lines.extend(schema.can_be_finished().then(|| format!("the schema is {schema}")));
+    let result = serde_json::json!({
+        "findings": findings,
+        "schema": schema.version,
+        "newestSchema": schema.newest,
+        "preparedSchema": schema.prepared,
+    });
+    Outcome { result, lines, is_bad }
+}
+
+fn json(value: &impl Serialize) -> Value {
+    serde_json::to_value(value).unwrap_or_default()
+}

@@ -1,0 +1,116 @@
+//! Commands to the database itself, for which as a rule no server is asked.
+
+use std::io::{self, IsTerminal, Write};
+use std::path::Path as FilePath;
+use std::process::ExitCode;
+
+use crate::admin::Command;
+use crate::admin::commands::cluster::Bootstrap;
+use crate::admin::commands::server::ServerCommand;
+use crate::admin::socket::protocol::{Code, Line, Refusal};
+use crate::ctl::connection::Connection;
+use crate::ctl::db::{self, DatabaseCommand};
+use crate::ctl::failure::{self, Failure};
+use crate::ctl::json::{self, Path};
+
+/// `cluster bootstrap` of a server that does not run.
+pub fn begin_anew(
+    arguments: &Bootstrap,
+    as_json: bool,
+    path: &Path,
+    out: &mut impl Write,
+) -> Result<ExitCode, Failure> {
+    let refused = |why: String| Failure::Refused(Refusal::new(Code::BadRequest, why));
+    let message = db::force_new_cluster(&arguments.place, arguments.force).map_err(refused)?;
+    match as_json {
+        true => json::done(out, path, &message.into()),
+        false => writeln!(out, "{message}"),
+    }
+    .map_err(Failure::Output)?;
+    Ok(ExitCode::SUCCESS)
+}
+
+/// Whoever has an SQLite file has it for himself: a server that runs finishes the upgrade of its own. Without one it is
+/// left to this tool.
+fn finish_by_server(socket: &FilePath) -> Result<bool, Failure> {
+    let Ok(mut connection) = Connection::open(socket) else { return Ok(false) };
+    connection.send(&Command::Server(ServerCommand::FinishUpgrade {}))?;
+    match connection.next()? {
+        Line::Refused(Refusal { code: Code::BadRequest, .. }) => {
+            let why = "the server that runs is of an earlier release, which cannot use a finished database: upgrade it first";
+            Err(Failure::Refused(Refusal::new(Code::Unavailable, why)))
+        }
+        Line::Refused(refusal) => Err(Failure::Refused(refusal)),
+        Line::Done(_) | Line::Item(_) | Line::End(_) => Ok(true),
+    }
+}
+
+/// A server knows for a moment longer than its database which messages have arrived: a backup is to know it too. One of an
+/// earlier release has no such command, and its backup may have the last of them waiting.
+fn flush_server(socket: &FilePath) -> Result<(), Failure> {
+    let Ok(mut connection) = Connection::open(socket) else { return Ok(()) };
+    connection.send(&Command::Server(ServerCommand::Flush {}))?;
+    match connection.next()? {
+        Line::Refused(refusal) if refusal.code != Code::BadRequest => Err(Failure::Refused(refusal)),
+        _ => Ok(()),
+    }
+}
+
+/// A terminal would corrupt an archive, and so would JSON on the same stream.
+fn check_streams(command: &DatabaseCommand, as_json: bool) -> Result<(), Failure> {
+    let why = if command.writes_archive() && as_json {
+        "--json cannot be combined with `db backup -`, which writes the archive to standard output"
+    } else if command.writes_archive() && io::stdout().is_terminal() {
+        "refusing to write an archive to a terminal: redirect standard output, and omit -t from docker or kubectl"
+    } else if command.reads_archive() && io::stdin().is_terminal() {
+        "refusing to read an archive from a terminal: redirect standard input, and use -i without -t for docker or kubectl"
+    } else {
+        return Ok(());
+    };
+    Err(Failure::Usage(why.to_owned()))
+}
+
+/// A running node would go on with the state that it has in memory.
+fn require_stopped(socket: &FilePath) -> Result<(), Failure> {
+    match Connection::open(socket) {
+        Ok(_) => {
+            let why =
+                format!("a server answers on {}: stop it, then run this command again", socket.display());
+            Err(Failure::Refused(Refusal::new(Code::Unavailable, why)))
+        }
+        Err(Failure::NoServer { error, .. }) if error.kind() != io::ErrorKind::PermissionDenied => Ok(()),
+        Err(failure) => Err(failure),
+    }
+}
+
+pub fn run(
+    mut command: DatabaseCommand,
+    socket: &FilePath,
+    as_json: bool,
+    path: &Path,
+    out: &mut impl Write,
+) -> Result<ExitCode, Failure> {
+    let refused = |why: String| Failure::Refused(Refusal::new(Code::Unavailable, why));
+    check_streams(&command, as_json)?;
+    if matches!(command, DatabaseCommand::ForgetCluster(_)) {
+        require_stopped(socket)?;
+    }
+    if command.finishes_a_file() && finish_by_server(socket)? {
+        command = command.to_status();
+    }
+    if matches!(command, DatabaseCommand::Backup { .. }) {
+        flush_server(socket)?;
+    }
+    let writes_archive = command.writes_archive();
+    let outcome = command.run().map_err(refused)?;
+    if writes_archive {
+        outcome.lines.iter().for_each(|line| eprintln!("{line}"));
+        return Ok(ExitCode::SUCCESS);
+    }
+    match as_json {
+        true => json::done(out, path, &outcome.result),
+        false => outcome.lines.iter().try_for_each(|line| writeln!(out, "{line}")),
+    }
+    .map_err(Failure::Output)?;
+    Ok(if outcome.is_bad { failure::REFUSED.into() } else { ExitCode::SUCCESS })
+}

@@ -1,0 +1,95 @@
+//! What a pod asks of the API server of its Kubernetes: whether its StatefulSet wants it.
+
+use std::path::Path;
+use std::time::Duration;
+
+use bytes::Bytes;
+use hyper::Request;
+use hyper::header::{ACCEPT, AUTHORIZATION};
+use meerkat_net::http_client::HttpClient;
+use serde::Deserialize;
+
+/// How long the API server may take.
+const ANSWER: Duration = Duration::from_secs(4);
+/// What every pod is given that has a service account.
+const ACCOUNT: &str = "/var/run/secrets/kubernetes.io/serviceaccount";
+
+/// Whether the StatefulSet has a pod of this name once this one has ended. Zero replicas is a stop, after which all pods
+/// are expected back: if they all left at once, an arbitrary one would remain as the only member.
+pub fn is_wanted() -> Result<bool, String> {
+    let host = std::fs::read_to_string("/proc/sys/kernel/hostname").map_err(|error| error.to_string())?;
+    let host = host.trim();
+    let (name, ordinal) = host
+        .rsplit_once('-')
+        .and_then(|(name, ordinal)| Some((name, ordinal.parse().ok()?)))
+        .ok_or_else(|| format!("{host} is no pod of a StatefulSet"))?;
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+    let found = runtime.map_err(|error| error.to_string())?.block_on(stateful_set(name));
+    Ok(found?.spec.wants(ordinal))
+}
+
+#[derive(Deserialize)]
+struct StatefulSet {
+    spec: Spec,
+}
+
+#[derive(Deserialize)]
+struct Spec {
+    replicas: u32,
+    #[serde(default)]
+    ordinals: Ordinals,
+}
+
+#[derive(Deserialize, Default)]
+struct Ordinals {
+    #[serde(default)]
+    start: u32,
+}
+
+impl Spec {
+    fn wants(&self, ordinal: u32) -> bool {
+        let start = self.ordinals.start;
+        self.replicas == 0 || (start..start.saturating_add(self.replicas)).contains(&ordinal)
+    }
+}
+
+async fn stateful_set(name: &str) -> Result<StatefulSet, String> {
+    let variable = |name: &str| std::env::var(name).map_err(|_| format!("{name} is not set"));
+    let file = |name: &str| {
+        let path = format!("{ACCOUNT}/{name}");
+        std::fs::read_to_string(&path).map_err(|error| format!("{path}: {error}"))
+    };
+    let (server, port) = (variable("KUBERNETES_SERVICE_HOST")?, variable("KUBERNETES_SERVICE_PORT")?);
+    let (namespace, token) = (file("namespace")?, file("token")?);
+    let port: u16 = port.parse().map_err(|_| format!("KUBERNETES_SERVICE_PORT: {port:?} is no port"))?;
+    let (address, namespace) = (meerkat_config::address(&server, port), namespace.trim());
+    let url = format!("https://{address}/apis/apps/v1/namespaces/{namespace}/statefulsets/{name}");
+    let failed = |error: &dyn std::fmt::Display| format!("{url}: {error}");
+
+    let client = HttpClient::new(Some(&Path::new(ACCOUNT).join("ca.crt")), ANSWER);
+    let request = Request::get(&url)
+        .header(AUTHORIZATION, format!("Bearer {}", token.trim()))
+        .header(ACCEPT, "application/json");
+    let body = client.map_err(|error| error.to_string())?.send(request, Bytes::new()).await;
+    serde_json::from_slice(&body.map_err(|error| failed(&error))?).map_err(|error| failed(&error))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_pod_is_wanted_whose_ordinal_is_one_of_the_replicas() {
+        let set =
+            |spec: &str| serde_json::from_str::<StatefulSet>(&format!("{{\"spec\":{spec}}}")).unwrap().spec;
+        let three = set(r#"{"replicas":3,"serviceName":"meerkat"}"#);
+        assert_eq!([0, 2, 3].map(|ordinal| three.wants(ordinal)), [true, true, false]);
+        let from_five = set(r#"{"replicas":2,"ordinals":{"start":5}}"#);
+        assert_eq!(
+            [0, 4, 5, 6, 7].map(|ordinal| from_five.wants(ordinal)),
+            [false, false, true, true, false]
+        );
+        let stopped = set(r#"{"replicas":0}"#);
+        assert_eq!([0, 2].map(|ordinal| stopped.wants(ordinal)), [true, true], "no node leaves");
+    }
+}

@@ -1,0 +1,237 @@
+//! The program `meerkat`: its arguments, its signals, its exit codes.
+//!
+//! It is in the library and not in `bin/meerkat.rs`: the code of a future is compiled where it is first polled, and that
+//! would be the whole server, once more and in one piece.
+
+mod check;
+
+use std::io::{ErrorKind, Write};
+use std::path::{Path, PathBuf};
+use std::process::ExitCode;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use clap::{CommandFactory, Parser};
+use meerkat_config::{Config, permissions};
+use meerkat_net::open_files;
+use meerkat_telemetry::logging::{self, Logging};
+use tokio::signal::unix::{SignalKind, signal};
+
+use crate::admin::socket::ControlSocket;
+use crate::admin::{self, Admin};
+use crate::banner;
+use crate::data_lock::DataLock;
+use crate::membership::OpenError;
+use crate::node::{Node, StartError};
+
+/// An XMPP server that loses nothing. Without arguments it serves `localhost`.
+#[derive(Parser)]
+#[command(name = "meerkat", version)]
+struct Arguments {
+    /// The configuration file.
+    #[arg(long, value_name = "FILE")]
+    config: Option<PathBuf>,
+    /// The folder of the database, the certificate and the control socket.
+    #[arg(long, value_name = "DIR")]
+    data: Option<PathBuf>,
+    /// Check the configuration and exit: 0 if it is valid, 1 if not. Prints the changed settings on a terminal, and all
+    /// settings as TOML elsewhere.
+    #[arg(long)]
+    check: bool,
+}
+
+/// The definition of the command line, for completions and the manual page.
+pub fn command() -> clap::Command {
+    Arguments::command()
+}
+
+/// The whole program.
+pub fn main() -> ExitCode {
+    let arguments = Arguments::parse();
+    // The one TLS provider; whoever asks for the default gets this one.
+    let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
+    let environment = meerkat_config::environment();
+    let file =
+        meerkat_config::config_file(arguments.config.as_deref(), arguments.data.as_deref(), &environment);
+    let mut config = match meerkat_config::load(file.as_deref(), &environment) {
+        Ok(config) => config,
+        Err(problems) => {
+            eprintln!("{problems}");
+            return ExitCode::FAILURE;
+        }
+    };
+    let data_dir = meerkat_config::data_dir(arguments.data.as_deref(), &environment, &config);
+    config.storage.choose_main(&data_dir, meerkat_backends::maintenance::status::sqlite_has_data);
+    if arguments.check {
+        return match check::report(&config, file.as_deref(), &data_dir) {
+            Err(error) if error.kind() != ErrorKind::BrokenPipe => {
+                eprintln!("meerkat: failed to print the configuration: {error}");
+                ExitCode::FAILURE
+            }
+            _ => ExitCode::SUCCESS,
+        };
+    }
+    // Containers are asked for it by this variable, as those of MongooseIM are. Secrets are masked.
+    if std::env::var_os("PRINT_CONFIG_FILES_ON_START").is_some_and(|value| value == "true") {
+        print!("{}", meerkat_config::resolved_toml(&config));
+    }
+    let logging = Arc::new(logging::init(&config.general));
+    let _in_use = DataLock::for_server(&data_dir);
+    log_store(&config, &data_dir);
+    open_files::raise();
+    open_files::warn_if_too_low(&config);
+    let denied = permissions::audit(&config, &data_dir);
+    if let Some(denied) = &denied {
+        tracing::warn!("{denied}: {}", denied.advice());
+    }
+    let runtime = match tokio::runtime::Builder::new_multi_thread().enable_all().build() {
+        Ok(runtime) => runtime,
+        Err(error) => {
+            eprintln!("meerkat: no threads: {error}");
+            return ExitCode::FAILURE;
+        }
+    };
+    let ended = runtime.block_on(serve(&arguments, config, &data_dir, logging));
+    finish(runtime);
+    match ended {
+        Ok(Ended::Stopped) => ExitCode::SUCCESS,
+        Ok(Ended::BeginsAnew) => begin_anew(),
+        Ok(Ended::Refused(why)) => {
+            eprintln!("meerkat: {why}");
+            REFUSED.into()
+        }
+        Ok(Ended::Failed(why)) => {
+            eprintln!("meerkat: {why}");
+            ExitCode::FAILURE
+        }
+        Err(error) => {
+            eprintln!("meerkat: {}", permissions::explain(&error, denied));
+            match error.downcast_ref::<StartError>() {
+                Some(StartError::Cluster(OpenError::Refused(_))) => REFUSED.into(),
+                _ => ExitCode::FAILURE,
+            }
+        }
+    }
+}
+
+/// What was due is done by now: a task that does not end must not keep the process.
+fn finish(runtime: tokio::runtime::Runtime) {
+    const PATIENCE: Duration = Duration::from_secs(10);
+    let begun = Instant::now();
+    runtime.shutdown_timeout(PATIENCE);
+    if begun.elapsed() >= PATIENCE {
+        tracing::warn!("a task did not end: the process ends without it");
+    }
+}
+
+/// How the server came to its end.
+enum Ended {
+    Stopped,
+    /// It is to start once more.
+    BeginsAnew,
+    /// Its cluster does not want it.
+    Refused(String),
+    /// Whoever runs it is to start it again.
+    Failed(String),
+}
+
+/// The exit code of a node that its cluster refuses.
+const REFUSED: u8 = 2;
+
+/// The same program in the same process: whoever waits for it goes on waiting.
+fn begin_anew() -> ExitCode {
+    use std::os::unix::process::CommandExt;
+    let error = match std::env::current_exe() {
+        Ok(found) => std::process::Command::new(program(found)).args(std::env::args_os().skip(1)).exec(),
+        Err(error) => error,
+    };
+    eprintln!("meerkat: it cannot start once more: {error}");
+    ExitCode::FAILURE
+}
+
+/// After an upgrade the system says of the file that it is deleted: then the one that has taken its place is started.
+fn program(found: PathBuf) -> PathBuf {
+    let before = found.to_str().and_then(|path| path.strip_suffix(" (deleted)")).map(PathBuf::from);
+    match before {
+        Some(path) if path.exists() => path,
+        // Nothing is there any more: the file lives on for as long as this process does.
+        Some(_) => "/proc/self/exe".into(),
+        None => found,
+    }
+}
+
+/// Before the store is opened, which may wait for a database.
+fn log_store(config: &Config, data_dir: &Path) {
+    tracing::info!("the main store is {}", config.storage.describe_main(data_dir));
+    if let Some(ignored) = config.storage.ignored_postgres_url(data_dir) {
+        tracing::warn!("{ignored}");
+    }
+}
+
+async fn serve(
+    arguments: &Arguments,
+    config: Config,
+    data_dir: &Path,
+    logging: Arc<Logging>,
+) -> Result<Ended, Box<dyn std::error::Error>> {
+    // Before anything that takes time: a signal that comes while it starts is not lost.
+    let mut terminate = signal(SignalKind::terminate())?;
+    let mut interrupt = signal(SignalKind::interrupt())?;
+    let mut hangup = signal(SignalKind::hangup())?;
+
+    // It may wait for its database; being stopped meanwhile is no failure.
+    let node = tokio::select! {
+        node = Node::open(config, data_dir) => node?,
+        _ = terminate.recv() => return Ok(Ended::Stopped),
+        _ = interrupt.recv() => return Ok(Ended::Stopped),
+    };
+    let socket = ControlSocket::bind(&data_dir.join(admin::SOCKET_NAME))?;
+    let listening = node.listen()?;
+    // Somebody who does not listen to it wants the server all the same.
+    let _ = write!(std::io::stdout(), "{}", banner::welcome(&node, &listening, socket.path()));
+    let admin =
+        Admin::new(node.clone(), logging, listening, arguments.config.clone(), arguments.data.clone());
+    let commands = tokio::spawn(admin.clone().serve(socket));
+    let mut ended = Ended::Stopped;
+    loop {
+        tokio::select! {
+            why = node.membership.until_refused() => {
+                ended = Ended::Refused(why);
+                break;
+            }
+            why = node.membership.until_dead() => {
+                ended = Ended::Failed(why);
+                break;
+            }
+            _ = terminate.recv() => break,
+            _ = interrupt.recv() => break,
+            () = node.until_asked_to_stop() => break,
+            // It logs what comes of it.
+            _ = hangup.recv() => drop(admin.reload().await),
+        }
+    }
+    node.stop().await;
+    // The socket's file goes when all is written out: its end is what `meerkatctl stop` waits for.
+    commands.abort();
+    let _ = commands.await;
+    if node.begins_anew() {
+        ended = Ended::BeginsAnew;
+    }
+    Ok(ended)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn behind_an_upgrade_the_program_is_found_again() {
+        let folder = tempfile::TempDir::new().unwrap();
+        let file = folder.path().join("meerkat");
+        let deleted = PathBuf::from(format!("{} (deleted)", file.display()));
+        assert_eq!(program(deleted.clone()), PathBuf::from("/proc/self/exe"));
+        std::fs::write(&file, "the new one").unwrap();
+        assert_eq!(program(deleted), file);
+        assert_eq!(program(file.clone()), file);
+    }
+}

@@ -1,0 +1,142 @@
+//! A client that only wants to know whether a port speaks what it should.
+
+use std::io;
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::Duration;
+
+use rustls::ClientConfig;
+use rustls::pki_types::{CertificateDer, ServerName};
+use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
+use tokio::net::TcpStream;
+use tokio_rustls::TlsConnector;
+use tokio_rustls::client::TlsStream;
+
+/// What connecting, or one answer, may take.
+const PATIENCE: Duration = Duration::from_secs(5);
+const ANSWER_MAX_BYTES: usize = 64 << 10;
+
+/// The certificates of a handshake, the server's own first.
+pub type Chain = Vec<CertificateDer<'static>>;
+
+/// The role in which an XMPP stream is opened.
+#[derive(Clone, Copy)]
+pub enum Peer {
+    Client,
+    Server,
+}
+
+/// The head of an HTTP response.
+pub struct Response {
+    pub status: u16,
+    head: String,
+    /// `None` without TLS.
+    pub chain: Option<Chain>,
+}
+
+impl Response {
+    pub fn header(&self, name: &str) -> Option<&str> {
+        let mut headers = self.head.lines().filter_map(|line| line.split_once(':'));
+        headers.find(|(key, _)| key.eq_ignore_ascii_case(name)).map(|(_, value)| value.trim())
+    }
+}
+
+/// Opens a stream to `host` as far as its features under TLS (RFC 6120 sections 4 and 5).
+pub async fn xmpp_chain(
+    address: SocketAddr,
+    peer: Peer,
+    is_direct_tls: bool,
+    host: &str,
+) -> io::Result<Chain> {
+    const FEATURES: &str = "</stream:features>";
+    let namespace = match peer {
+        Peer::Client => "jabber:client",
+        Peer::Server => "jabber:server",
+    };
+    let header = format!(
+        "<stream:stream xmlns='{namespace}' xmlns:stream='http://etherx.jabber.org/streams' to='{host}' version='1.0'>"
+    );
+    let mut stream = connect(address).await?;
+    if !is_direct_tls {
+        ask(&mut stream, &header, FEATURES).await?;
+        ask(&mut stream, "<starttls xmlns='urn:ietf:params:xml:ns:xmpp-tls'/>", "<proceed").await?;
+    }
+    let mut stream = tls(stream, host).await?;
+    ask(&mut stream, &header, FEATURES).await?;
+    Ok(chain(&stream))
+}
+
+/// Sends a GET request to a given address, under TLS if there is a `tls_name`. Follows no redirect.
+pub async fn http_get(
+    address: SocketAddr,
+    tls_name: Option<&str>,
+    authority: &str,
+    path: &str,
+) -> io::Result<Response> {
+    const END_OF_HEAD: &str = "\r\n\r\n";
+    let request = format!(
+        "GET {path} HTTP/1.1\r\nHost: {authority}\r\nUser-Agent: meerkat\r\nConnection: close\r\n\r\n"
+    );
+    let mut stream = connect(address).await?;
+    let (text, chain) = match tls_name {
+        Some(name) => {
+            let mut stream = tls(stream, name).await?;
+            (ask(&mut stream, &request, END_OF_HEAD).await?, Some(chain(&stream)))
+        }
+        None => (ask(&mut stream, &request, END_OF_HEAD).await?, None),
+    };
+    let head = text.split(END_OF_HEAD).next().unwrap_or_default().to_owned();
+    let status = head.strip_prefix("HTTP/").and_then(|rest| rest.split_whitespace().nth(1)?.parse().ok());
+    let status = status.ok_or_else(|| io::Error::other("the response is not HTTP"))?;
+    Ok(Response { status, head, chain })
+}
+
+pub fn chain(stream: &TlsStream<TcpStream>) -> Chain {
+    stream.get_ref().1.peer_certificates().unwrap_or_default().to_vec()
+}
+
+pub async fn connect(address: SocketAddr) -> io::Result<TcpStream> {
+    within(TcpStream::connect(address)).await
+}
+
+/// Accepts any certificate: the caller judges it.
+pub async fn tls(stream: TcpStream, host: &str) -> io::Result<TlsStream<TcpStream>> {
+    let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
+    let config = ClientConfig::builder_with_provider(provider.clone())
+        .with_safe_default_protocol_versions()
+        .map_err(io::Error::other)?
+        .dangerous()
+        .with_custom_certificate_verifier(Arc::new(meerkat_net::tls::AnyCertificate(provider)))
+        .with_no_client_auth();
+    let name = ServerName::try_from(meerkat_net::tls::ascii(host).into_owned()).map_err(io::Error::other)?;
+    within(TlsConnector::from(Arc::new(config)).connect(name, stream)).await
+}
+
+/// Says something, and reads until the answer has what is wanted of it.
+pub async fn ask(
+    stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
+    words: &str,
+    wanted: &str,
+) -> io::Result<String> {
+    within(stream.write_all(words.as_bytes())).await?;
+    let mut answer = Vec::new();
+    loop {
+        let mut buffer = vec![0; 4096];
+        let read = within(stream.read(&mut buffer)).await?;
+        answer.extend_from_slice(buffer.get(..read).unwrap_or_default());
+        let text = String::from_utf8_lossy(&answer);
+        if text.contains(wanted) {
+            return Ok(text.into_owned());
+        }
+        if read == 0 || answer.len() > ANSWER_MAX_BYTES {
+            let said: String = text.chars().take(120).collect();
+            return Err(io::Error::other(format!("it answers {said:?}, without {wanted:?}")));
+        }
+    }
+}
+
+async fn within<T>(doing: impl Future<Output = io::Result<T>>) -> io::Result<T> {
+    let nothing =
+        || io::Error::new(io::ErrorKind::TimedOut, format!("nothing comes for {} s", PATIENCE.as_secs()));
+    tokio::time::timeout(PATIENCE, doing).await.unwrap_or_else(|_| Err(nothing()))
+}

@@ -1,0 +1,178 @@
+//! `DATA/cluster`: which node this data folder is, and what it has of the cluster's log.
+//!
+//! `node.json` says which; `log-ID` is the log of the node with this id, so that another id never finds another's log;
+//! `anew` is the identity of the cluster that this node is to begin anew; `with` is whom an operator told this node to join.
+
+use std::io;
+use std::path::{Path, PathBuf};
+
+use meerkat_base::atomic_file;
+use meerkat_config::NodeName;
+use serde::{Deserialize, Serialize};
+
+const NODE: &str = "node.json";
+const WITH: &str = "with";
+const ANEW: &str = "anew";
+
+/// Which node a data folder is.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NodeFile {
+    pub id: u32,
+    pub name: String,
+    /// The cluster's, in hexadecimal.
+    pub identity: String,
+    pub state: JoinState,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum JoinState {
+    /// It is the one that begins the cluster.
+    Begins,
+    /// It has asked to be taken in.
+    Joining,
+    /// It was taken in.
+    Member,
+}
+
+#[derive(Debug, Clone)]
+pub struct ClusterFolder(PathBuf);
+
+impl ClusterFolder {
+    pub fn of(data_dir: &Path) -> ClusterFolder {
+        ClusterFolder(data_dir.join("cluster"))
+    }
+
+    pub fn folder(&self) -> &Path {
+        &self.0
+    }
+
+    pub fn log(&self, id: u32) -> PathBuf {
+        self.0.join(format!("log-{id}"))
+    }
+
+    pub fn read(&self) -> io::Result<Option<NodeFile>> {
+        let Some(text) = text(&self.0.join(NODE))? else { return Ok(None) };
+        serde_json::from_str(&text).map(Some).map_err(io::Error::other)
+    }
+
+    /// On the disk when this returns.
+    pub fn write(&self, marker: &NodeFile) -> io::Result<()> {
+        let text = serde_json::to_string(marker).map_err(io::Error::other)?;
+        self.put(NODE, &text)
+    }
+
+    /// This folder is no node any more: the next start is a new one's.
+    pub fn clear(&self) -> io::Result<()> {
+        remove(&self.0.join(NODE))?;
+        self.clear_logs(None)
+    }
+
+    /// Deletes the whole directory, and returns whether it existed.
+    pub fn delete(&self) -> io::Result<bool> {
+        match std::fs::remove_dir_all(&self.0) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(false),
+            deleted => deleted.map(|()| true),
+        }
+    }
+
+    /// Removes logs of other ids than this one.
+    pub fn clear_logs(&self, but: Option<u32>) -> io::Result<()> {
+        let kept = but.map(|id| self.log(id));
+        let entries = match std::fs::read_dir(&self.0) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(()),
+            entries => entries?,
+        };
+        for entry in entries {
+            let path = entry?.path();
+            let is_log = path.file_name().is_some_and(|name| name.to_string_lossy().starts_with("log-"));
+            if is_log && kept.as_ref() != Some(&path) {
+                std::fs::remove_dir_all(&path)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// The node that an operator told it to join.
+    pub fn with(&self) -> io::Result<Option<NodeName>> {
+        Ok(text(&self.0.join(WITH))?.and_then(|text| text.trim().parse().ok()))
+    }
+
+    pub fn set_with(&self, with: Option<&NodeName>) -> io::Result<()> {
+        match with {
+            Some(with) => self.put(WITH, with.as_str()),
+            None => remove(&self.0.join(WITH)),
+        }
+    }
+
+    /// The identity of the cluster that an operator told it to begin anew.
+    pub fn anew(&self) -> io::Result<Option<String>> {
+        let text = text(&self.0.join(ANEW))?;
+        Ok(text.map(|text| text.trim().to_owned()).filter(|text| !text.is_empty()))
+    }
+
+    pub fn set_anew(&self, identity: Option<&str>) -> io::Result<()> {
+        match identity {
+            Some(identity) => self.put(ANEW, identity),
+            None => remove(&self.0.join(ANEW)),
+        }
+    }
+
+    fn put(&self, name: &str, text: &str) -> io::Result<()> {
+        std::fs::create_dir_all(&self.0)?;
+        atomic_file::write(&self.0.join(name), text.as_bytes(), 0o666)
+    }
+}
+
+fn text(path: &Path) -> io::Result<Option<String>> {
+    match std::fs::read_to_string(path) {
+        Ok(text) => Ok(Some(text)),
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
+        Err(error) => Err(error),
+    }
+}
+
+fn remove(path: &Path) -> io::Result<()> {
+    match std::fs::remove_file(path) {
+        Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
+        _ => Ok(()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_folder_is_a_node_until_it_is_cleared() {
+        let folder = tempfile::TempDir::new().unwrap();
+        let place = ClusterFolder::of(folder.path());
+        assert_eq!(place.read().unwrap(), None);
+        let marker =
+            NodeFile { id: 7, name: "a@b".into(), identity: "00ff".into(), state: JoinState::Joining };
+        place.write(&marker).unwrap();
+        std::fs::create_dir_all(place.log(6)).unwrap();
+        std::fs::create_dir_all(place.log(7)).unwrap();
+        place.clear_logs(Some(7)).unwrap();
+        assert!(place.log(7).exists() && !place.log(6).exists());
+        let joined = NodeFile { state: JoinState::Member, ..marker };
+        place.write(&joined).unwrap();
+        assert_eq!(ClusterFolder::of(folder.path()).read().unwrap(), Some(joined));
+        place.clear().unwrap();
+        assert_eq!(place.read().unwrap(), None);
+        assert!(!place.log(7).exists());
+    }
+
+    #[test]
+    fn whom_to_join_is_remembered() {
+        let folder = tempfile::TempDir::new().unwrap();
+        let place = ClusterFolder::of(folder.path());
+        assert_eq!(place.with().unwrap(), None);
+        let with: NodeName = "meerkat@one".parse().unwrap();
+        place.set_with(Some(&with)).unwrap();
+        assert_eq!(place.with().unwrap(), Some(with));
+        place.set_with(None).unwrap();
+        place.set_with(None).unwrap();
+        assert_eq!(place.with().unwrap(), None);
+    }
+}

@@ -1,0 +1,153 @@
+//! The jobs that one node of a cluster runs once a day.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use meerkat_base::time::Millis;
+use meerkat_config::Config;
+use meerkat_services::archive::retention;
+use meerkat_storage::archive::Tended;
+use meerkat_storage::jobs::lease::{self, JobLease};
+use meerkat_storage::{AccountNumber, Job, StoreError, Write, Written, jobs};
+use tokio::time::{Instant, timeout};
+
+use super::Node;
+
+/// The steps of [`Job::Retention`], in their order.
+#[derive(Clone, Copy)]
+enum Step {
+    Events,
+    Rooms,
+    PubsubItems,
+    Devices,
+    Invitations,
+    Archives,
+}
+
+impl Step {
+    const ALL: [Step; 6] =
+        [Step::Events, Step::Rooms, Step::PubsubItems, Step::Devices, Step::Invitations, Step::Archives];
+
+    /// As the job's cursor stores it.
+    fn name(self) -> &'static str {
+        match self {
+            Step::Events => "events",
+            Step::Rooms => "rooms",
+            Step::PubsubItems => "pubsub",
+            Step::Devices => "devices",
+            Step::Invitations => "invitations",
+            Step::Archives => retention::STEP,
+        }
+    }
+}
+
+impl Node {
+    /// Runs the job once a day, and soon after this node got its lease; after an error, sooner.
+    pub(super) async fn daily(self: Arc<Self>, job: Job) {
+        tokio::time::sleep(jobs::AFTER_START).await;
+        let mut turn = self.turn(job);
+        let mut next = Instant::now();
+        while !self.is_stopping() {
+            // The lease is kept between two rounds, so that not every node runs one a day.
+            let is_mine = turn.take().await.is_ok_and(|lease| lease.is_some());
+            if !is_mine {
+                next = Instant::now();
+            } else if next <= Instant::now() {
+                next = Instant::now() + jobs::EVERY;
+                if let Err(error) = self.run_daily(&mut turn, job).await {
+                    turn.forget();
+                    next = Instant::now() + jobs::AFTER_ERROR;
+                    tracing::warn!(%error, job = job.name(), "failed to run a daily job");
+                }
+            }
+            let _ = timeout(lease::ASK_EVERY, self.until_asked_to_stop()).await;
+        }
+        turn.give_back().await;
+    }
+
+    async fn run_daily(&self, turn: &mut JobLease, job: Job) -> Result<(), StoreError> {
+        let (config, now) = (self.config.load_full(), self.expiry.now());
+        let _renewal = turn.renew_in_background();
+        if job != Job::Partitions {
+            return self.expire_all(turn, &config, now).await;
+        }
+        let tended = retention::tend(turn, &config, now).await?;
+        if tended != Tended::default() {
+            let Tended { made, dropped, still_waiting } = tended;
+            tracing::info!(?made, ?dropped, still_waiting, "updated the monthly archive partitions");
+        }
+        Ok(())
+    }
+
+    /// Continues where the last holder of the lease stopped. A step that fails does not keep later ones from running.
+    async fn expire_all(&self, turn: &mut JobLease, config: &Config, now: Millis) -> Result<(), StoreError> {
+        let resumed = turn.load_cursor().await?;
+        let first = Step::ALL.iter().position(|step| Some(step.name()) == resumed.as_deref()).unwrap_or(0);
+        let (mut outcome, mut last) = (Ok(()), Ok(()));
+        for step in &Step::ALL[first..] {
+            outcome = outcome.and(last);
+            let position = turn.position(step.name()).unwrap_or_default().to_owned();
+            if !turn.advance(step.name(), &position).await? {
+                return outcome;
+            }
+            last = self.expire(*step, turn, config, now).await;
+        }
+        // The cursor stays in the last step if that one failed.
+        last?;
+        turn.clear_cursor().await?;
+        outcome
+    }
+
+    async fn expire(
+        &self,
+        step: Step,
+        turn: &mut JobLease,
+        config: &Config,
+        now: Millis,
+    ) -> Result<(), StoreError> {
+        match step {
+            Step::Events => self.discard_old_events(config).await,
+            Step::Rooms => self.rooms.sweep(&self.router).await?,
+            Step::PubsubItems => self.pubsub.remove_expired(now, &self.router).await?,
+            Step::Devices => {
+                let resumed = turn.position(step.name()).and_then(|number| number.parse().ok());
+                let mut after = AccountNumber(resumed.unwrap_or(0));
+                while let Some(last) = self.c2s.devices.forget_old(now, after).await?
+                    && turn.advance(step.name(), &last.0.to_string()).await?
+                {
+                    after = last;
+                }
+            }
+            Step::Invitations => _ = self.c2s.invites.remove(|_, invite| !invite.is_open(now)).await?,
+            Step::Archives => {
+                let dropped = retention::keep(turn, config, now).await?;
+                if dropped > 0 {
+                    tracing::info!(dropped, "deleted expired messages from archives");
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Events that an earlier configuration left in the outbox hold message bodies, and expire as sent ones would.
+    async fn discard_old_events(&self, config: &Config) {
+        const BATCH: u32 = 256;
+        let oldest_kept = Duration::from_secs(u64::from(config.outbox.max_days) * 86_400).as_millis() as u64;
+        let before = self.expiry.now().saturating_sub(oldest_kept);
+        while self.events.is_none() {
+            let discard = Write::DiscardEvents { bytes: 0, before, limit: BATCH };
+            match self.router.store.write(discard).await {
+                Ok(Written::Deleted(deleted)) if deleted.rows > 0 => {
+                    tracing::warn!(
+                        events = deleted.events,
+                        "discarded expired outbox events: no event stream is configured"
+                    );
+                }
+                _ => return,
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,461 @@
+//! A node, built in one place and in reading order: store, router, modules, TLS, connections.
+
+mod commands;
+mod daily;
+mod draining;
+mod failover;
+mod jobs;
+mod legacy_addresses;
+mod monitoring;
+mod ports;
+mod settings;
+pub(crate) mod shared_directories;
+mod start_error;
+#[cfg(test)]
+mod tests;
+mod wiring;
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+
+use arc_swap::ArcSwap;
+use cluster::{Cluster, SessionId};
+use meerkat_backends::maintenance::status;
+use meerkat_base::future::Fut;
+use meerkat_base::time::Clock;
+use meerkat_config::{Config, MainStore, NodeName};
+use meerkat_modules::Parts;
+use meerkat_modules::muc::Rooms;
+use meerkat_modules::pubsub::Pubsub;
+use meerkat_modules::push::Push;
+use meerkat_net::tls::{Tls, Trust};
+use meerkat_router::account_cache::Accounts;
+pub use meerkat_router::peers::NodeCommand;
+use meerkat_router::peers::{Drain, PeerReceiver};
+use meerkat_router::{Router, StanzaIds};
+use meerkat_services::accounts::Directory;
+use meerkat_services::acme::{Acme, SealKeys};
+use meerkat_services::bytestreams::Proxy;
+use meerkat_services::events::Events;
+use meerkat_services::invites::Invites;
+use meerkat_services::uploads::{PublicUrl, Uploads};
+use meerkat_storage::cold_archive::Cold;
+use meerkat_storage::jobs::expiry_clock::ExpiryClock;
+use meerkat_storage::jobs::lease;
+use meerkat_storage::{Job, Store};
+use meerkat_telemetry::health::{Condition, Health};
+use meerkat_telemetry::labels::Queue;
+use meerkat_telemetry::metrics::Metrics;
+use meerkat_telemetry::traces::Tracer;
+use meerkat_transport::admission::Admission;
+use meerkat_transport::c2s::C2s;
+use meerkat_transport::component::Components;
+use meerkat_transport::http::Http;
+use meerkat_transport::s2s::S2s;
+use meerkat_transport::socks5::Socks5;
+use tokio::sync::watch;
+use tokio::time::Instant;
+
+use crate::membership::{Membership, Opening};
+pub use draining::Drained;
+use monitoring::Monitoring;
+pub use ports::Listening;
+use settings::Sources;
+pub use start_error::StartError;
+use wiring::{Shared, cold, devices, directory, domains, events, plan, push, shared_key, uploads};
+
+/// What clients may take to close their connections when the server stops.
+const LAST_READS: Duration = Duration::from_secs(1);
+
+pub struct Node {
+    pub membership: Arc<Membership>,
+    pub router: Arc<Router>,
+    pub c2s: Arc<C2s>,
+    s2s: Arc<S2s>,
+    components: Arc<Components>,
+    pub directory: Arc<Directory>,
+    pub rooms: Arc<Rooms>,
+    pub pubsub: Arc<Pubsub>,
+    push: Arc<Push>,
+    socks5: Arc<Socks5>,
+    pub uploads: Arc<Uploads>,
+    /// Over the store, where there are cold files or may be.
+    pub cold: Option<Arc<Cold>>,
+    /// What moves events, where there is an event stream.
+    pub events: Option<Arc<Events>>,
+    /// The time by which old things are deleted.
+    expiry: Arc<ExpiryClock>,
+    http: Arc<Http>,
+    pub tls: Arc<Tls>,
+    pub acme: Arc<Acme>,
+    pub metrics: Arc<Metrics>,
+    pub health: Health,
+    monitoring: Monitoring,
+    pub data_dir: PathBuf,
+    pub started: Instant,
+    /// By which the store knows this node where it holds a lease.
+    holder: Arc<str>,
+    /// As it is now; shared with the modules.
+    config: Arc<ArcSwap<Config>>,
+    /// Held while the settings are replaced.
+    sources: parking_lot::Mutex<Sources>,
+    /// Of two reads of the domains the later one is applied later.
+    reading_domains: tokio::sync::Mutex<()>,
+    domains_changed: tokio::sync::Notify,
+    /// Its claim as a candidate for owner node.
+    candidacy: SessionId,
+    stopping: watch::Sender<bool>,
+    /// No client is taken any more: it drains, or stops.
+    closing: watch::Sender<bool>,
+    /// Held by who drains it.
+    draining: tokio::sync::Mutex<()>,
+    /// When it has stopped, the process is to start once more.
+    begins_anew: AtomicBool,
+    store_is_well: Condition,
+    listens: Condition,
+}
+
+/// Who is where, and what comes from other nodes.
+pub struct ClusterParts {
+    pub membership: Arc<Membership>,
+    pub arrivals: Arc<PeerReceiver>,
+    /// With what the node's part in its cluster has to say.
+    pub monitoring: Monitoring,
+}
+
+impl ClusterParts {
+    /// A node alone.
+    pub fn nobody() -> ClusterParts {
+        let alone = Membership::alone(NodeName::localhost());
+        ClusterParts { membership: alone, arrivals: Arc::default(), monitoring: Monitoring::default() }
+    }
+
+    /// One of those that share this table.
+    pub fn of(cluster: Arc<dyn Cluster>, arrivals: Arc<PeerReceiver>) -> ClusterParts {
+        let membership = Membership::beside(NodeName::localhost(), cluster);
+        ClusterParts { membership, arrivals, monitoring: Monitoring::default() }
+    }
+
+    /// As the configuration and the environment say.
+    async fn planned(
+        config: &Config,
+        data_dir: &Path,
+        store: &Arc<dyn Store>,
+        monitoring: Monitoring,
+    ) -> Result<ClusterParts, StartError> {
+        let arrivals = Arc::new(PeerReceiver::default());
+        let opening = Opening {
+            plan: plan(config, data_dir)?,
+            config,
+            data_dir,
+            store: store.clone(),
+            events: arrivals.clone(),
+            receives: arrivals.clone(),
+            health: &monitoring.health,
+        };
+        let membership = Membership::open(opening).await.map_err(StartError::Cluster)?;
+        Ok(ClusterParts { membership, arrivals, monitoring })
+    }
+}
+
+impl Node {
+    /// Opens the configured store and builds the node on it.
+    pub fn open(config: Config, data_dir: &Path) -> Fut<'_, Result<Arc<Node>, StartError>> {
+        Box::pin(Node::open_now(config, data_dir))
+    }
+
+    async fn open_now(mut config: Config, data_dir: &Path) -> Result<Arc<Node>, StartError> {
+        config.storage.choose_main(data_dir, status::sqlite_has_data);
+        config.settle(data_dir.to_owned());
+        make_data_dir(data_dir)?;
+        let metrics = Arc::new(Metrics::default());
+        let monitoring = Monitoring::default();
+        // Where a port is taken, another server may have the store too, which says more: it is tried again.
+        let _ = monitoring.listen(&config, &metrics);
+        let place = match config.storage.main {
+            MainStore::Postgres => "the database of storage.postgres.url, or its migration",
+            _ => "the database file, or its migration",
+        };
+        monitoring.health.condition("store").bad(format!("awaited: {place}"));
+        let store =
+            meerkat_backends::open(&config, data_dir, metrics.clone()).await.map_err(StartError::Store)?;
+        legacy_addresses::enforce_until_upgraded(&store).await;
+        let among = ClusterParts::planned(&config, data_dir, &store, monitoring).await?;
+        Node::build(config, data_dir, store, Clock::System, metrics, among).await
+    }
+
+    /// Builds a node that does not listen yet.
+    pub fn build(
+        config: Config,
+        data_dir: &Path,
+        store: Arc<dyn Store>,
+        clock: Clock,
+        metrics: Arc<Metrics>,
+        among: ClusterParts,
+    ) -> Fut<'_, Result<Arc<Node>, StartError>> {
+        Box::pin(Node::build_now(config, data_dir, store, clock, metrics, among))
+    }
+
+    async fn build_now(
+        config: Config,
+        data_dir: &Path,
+        store: Arc<dyn Store>,
+        clock: Clock,
+        metrics: Arc<Metrics>,
+        among: ClusterParts,
+    ) -> Result<Arc<Node>, StartError> {
+        let config = Arc::new(config);
+        let ClusterParts { membership, arrivals, monitoring } = among;
+        let health = monitoring.health.clone();
+        let (store_is_well, listens) = (health.condition("store"), health.condition("listeners"));
+
+        // Before anything is read and cached.
+        let generation = store.failover().map(|failover| failover.generation());
+        let cold = cold(&config, data_dir, &store, &metrics).await?;
+        let store = cold.clone().map_or(store, |cold| cold);
+        // What all nodes share, and what outlives a restart.
+        let ticket_key = shared_key::<32>(&store, "tls.tickets").await?;
+        let fake_key = shared_key::<32>(&store, "auth.fake_salts").await?;
+        let stanza_id_key = shared_key::<16>(&store, "router.stanza_ids").await?;
+
+        let cache = Shared::open(&config, &store, &metrics).await?;
+        let accounts = cache.as_ref().and_then(|cache| cache.accounts(&config, &store));
+        let router = Router::new(
+            store.clone(),
+            membership.cluster(),
+            clock,
+            metrics.clone(),
+            Tracer::start(&config.tracing, membership.name.as_str(), &metrics)
+                .map_err(StartError::Tracing)?,
+            domains(&config),
+            StanzaIds::new(&stanza_id_key),
+            Accounts::new(store.clone(), config.storage.cached_accounts as usize, accounts),
+        );
+        router.routes.config.store(config.clone());
+        let live = Arc::new(ArcSwap::new(config.clone()));
+        let directory = directory(&router, &live)?;
+        let expiry = Arc::new(ExpiryClock::open(clock, &*store).await.map_err(StartError::Store)?);
+        let events = events(&config, &store, StanzaIds::new(&stanza_id_key), &expiry, &metrics)?;
+        let uploads = uploads(&live, data_dir, &store, &expiry, &directory, &metrics).await?;
+        let rooms = Rooms::start(&router, live.clone(), &shared_key::<32>(&store, "muc.occupant_ids").await?);
+        let pubsub = Pubsub::start(&router, live.clone());
+        let parts = Parts {
+            devices: devices(&router, &directory, &live, data_dir).await?,
+            invites: Arc::new(Invites::new(&router, live.clone(), uploads.clone())),
+            push: push(&router, &live).await?,
+            proxy: Arc::new(Proxy::new(live.clone(), metrics.clone())),
+            pubsub: pubsub.clone(),
+            rooms: rooms.clone(),
+            config: config.clone(),
+            live: live.clone(),
+            store: store.clone(),
+            directory: directory.clone(),
+            uploads: uploads.clone(),
+            events: events.as_ref().map(|events| events.offers.clone()),
+        };
+        router.set_modules(meerkat_modules::install(&parts).map_err(StartError::Modules)?);
+        arrivals.attach(&router);
+
+        let tls = Tls::start(&config.tls, &config.general.hosts, data_dir, ticket_key)
+            .map(Arc::new)
+            .map_err(StartError::Certificates)?;
+        let is_cluster = plan(&config, data_dir).is_ok_and(|plan| plan.part.is_some());
+        let acme = Acme::new(router.clone(), tls.clone(), live.clone(), SealKeys::new(data_dir, is_cluster));
+        let admission = match &cache {
+            Some(cache) => Admission::new(&config).shared(cache.cache.clone(), &cache.secret),
+            None => Admission::new(&config),
+        };
+        let admission = Arc::new(admission);
+        let (closing, closes) = watch::channel(false);
+        let c2s = C2s::new(
+            router.clone(),
+            tls.clone(),
+            admission,
+            (directory.clone(), parts.devices, parts.invites),
+            config.clone(),
+            fake_key,
+            closes,
+        );
+        let http = Http::new(uploads.clone(), c2s.clone(), acme.clone(), live.clone(), metrics.clone());
+        let trust = Trust::new(config.s2s.ca.as_deref()).map_err(StartError::Authorities)?;
+        let s2s =
+            S2s::new(router.clone(), tls.clone(), trust, &shared_key::<32>(&store, "s2s.dialback").await?);
+        let socks5 = Arc::new(Socks5::new(parts.proxy, &config, router.metrics.clone()));
+        store_is_well.good();
+        let node = Node {
+            candidacy: router.cluster.next_session(),
+            components: Components::new(router.clone()),
+            membership,
+            router,
+            c2s,
+            s2s,
+            directory,
+            rooms,
+            pubsub,
+            push: parts.push,
+            socks5,
+            uploads,
+            cold,
+            events,
+            expiry,
+            http,
+            tls,
+            acme,
+            metrics,
+            health,
+            monitoring,
+            data_dir: data_dir.to_owned(),
+            started: Instant::now(),
+            holder: lease::holder(),
+            config: live,
+            sources: Sources { configured: config, stored: Default::default() }.into(),
+            reading_domains: Default::default(),
+            domains_changed: Default::default(),
+            stopping: watch::Sender::new(false),
+            closing,
+            draining: Default::default(),
+            begins_anew: AtomicBool::new(false),
+            store_is_well,
+            listens,
+        };
+        let node = Arc::new(node);
+        let _ = node.router.peers.commands.set(Arc::<Node>::downgrade(&node));
+        node.router.set_database_agreed(generation.is_none());
+        node.read_domains().await.map_err(StartError::Store)?;
+        node.acme.load().await.map_err(StartError::Store)?;
+        node.c2s.invites.list().await.map_err(StartError::Store)?;
+        // After the last read: if the cluster rejects this node's database, further reads fail, and the node would exit instead
+        // of reporting why it is not ready.
+        node.follow_failovers(generation);
+        Ok(node)
+    }
+
+    /// Listens on every configured port.
+    pub fn listen(self: &Arc<Self>) -> Result<Listening, StartError> {
+        let config = self.config.load_full();
+        if !config.listen.s2s.is_empty() {
+            tokio::spawn(self.s2s.clone().start());
+        }
+        let listening = self.open_ports(&config)?;
+        self.uploads.reached_at(PublicUrl::listening(&listening.http));
+        tokio::spawn(self.clone().own_routes());
+        tokio::spawn(self.clone().follow_domains());
+        if config.modules.push.enabled {
+            tokio::spawn(self.push.clone().recover(self.router.clone()));
+        }
+        tokio::spawn(self.uploads.clone().clean(self.turn(Job::Expiry)));
+        self.cold.iter().for_each(|cold| self.tend(cold));
+        self.events.iter().for_each(Events::start);
+        tokio::spawn(self.tls.clone().watch());
+        tokio::spawn(self.clone().order_certificates());
+        tokio::spawn(self.directory.clone().recheck_sessions());
+        tokio::spawn(self.clone().end_when_out());
+        tokio::spawn(self.clone().watch_store());
+        tokio::spawn(self.clone().keep_expiry_clock());
+        tokio::spawn(self.clone().daily(Job::Partitions));
+        tokio::spawn(self.clone().daily(Job::Retention));
+        tokio::spawn(self.clone().finish_upgrade());
+        tokio::spawn(self.clone().watch_shared_directories());
+        self.listens.good();
+        Ok(listening)
+    }
+
+    pub fn is_stopping(&self) -> bool {
+        *self.stopping.borrow()
+    }
+
+    /// Asks the node to stop; whoever runs it then calls `stop`.
+    pub fn ask_to_stop(&self) {
+        self.closing.send_replace(true);
+        self.stopping.send_replace(true);
+    }
+
+    /// When it has stopped, its process is to start once more.
+    pub fn begin_anew_when_stopped(&self) {
+        self.begins_anew.store(true, Ordering::Relaxed);
+    }
+
+    pub fn begins_anew(&self) -> bool {
+        self.begins_anew.load(Ordering::Relaxed)
+    }
+
+    /// Resolves when somebody has asked it to stop.
+    pub async fn until_asked_to_stop(&self) {
+        let _ = self.stopping.subscribe().wait_for(|stopping| *stopping).await;
+    }
+
+    /// Stops accepting, ends every stream with `system-shutdown`, writes out what is due. Of several nodes another one
+    /// leads by then, and sessions that can be resumed wait for that, as long as there is time.
+    pub fn stop(&self) -> Fut<'_, ()> {
+        Box::pin(self.stop_now())
+    }
+
+    async fn stop_now(&self) {
+        self.ask_to_stop();
+        self.listens.bad("the server stops");
+        self.router.peers.drain.set(Drain::Draining);
+        let drain = Duration::from_secs(self.config.load().general.drain_seconds.into());
+        let sessions = self.router.sessions.all();
+        tracing::info!(sessions = sessions.len(), "the server stops");
+        if self.router.is_alone() {
+            self.rooms.shut_down(&self.router).await;
+        }
+        let ended = async {
+            self.drain(&sessions, drain).await;
+            self.uploads.until_empty().await;
+        };
+        if tokio::time::timeout(drain, ended).await.is_err() {
+            let (left, uploads) = (self.router.sessions.len(), self.uploads.coming());
+            tracing::warn!(left, uploads, "some sessions or uploads did not end in time");
+        }
+        // Their clients are told why, and what they did not acknowledge is kept.
+        let left = self.end_all();
+        let ended = async {
+            for session in &left {
+                session.control.until_finished().await;
+            }
+        };
+        let _ = tokio::time::timeout(LAST_READS, ended).await;
+        self.drain_routes().await;
+        self.rooms.stop();
+        if tokio::time::timeout(LAST_READS, self.without_connections()).await.is_err() {
+            self.http.cut_off();
+            let _ = tokio::time::timeout(LAST_READS, self.without_connections()).await;
+        }
+        if let Some(events) = &self.events {
+            events.stop().await;
+        }
+        self.membership.stop().await;
+        self.router.store.close().await;
+        self.router.tracer.stop().await;
+    }
+
+    /// Until every client, those that were about to log in too, has read its last word and closed.
+    async fn without_connections(&self) {
+        while self.c2s.admission.connections() > 0 || self.http.connections() > 0 {
+            tokio::time::sleep(Duration::from_millis(10)).await;
+        }
+    }
+
+    /// Looks at what nobody counts.
+    fn look(&self) {
+        let certificates = self.tls.certificates().into_iter();
+        let validity =
+            certificates.map(|status| (status.file.display().to_string(), status.begins..status.expires));
+        self.metrics.set_certificates(validity);
+        self.metrics.connections.set(self.c2s.admission.connections() as i64);
+        let length = |queue, items: usize| self.metrics.queue_length.of(queue).set(items as i64);
+        length(Queue::Commits, self.router.waiting_commits());
+        length(Queue::StoreWrites, self.router.store.queued_writes());
+        length(Queue::Hashing, self.c2s.passwords.waiting());
+        self.metrics.cluster.set(self.membership.seen());
+    }
+}
+
+fn make_data_dir(folder: &Path) -> Result<(), StartError> {
+    use std::os::unix::fs::DirBuilderExt;
+    let made = std::fs::DirBuilder::new().recursive(true).mode(0o700).create(folder);
+    made.map_err(|error| StartError::DataDir { folder: folder.to_owned(), error })
+}

@@ -1,0 +1,199 @@
+//! What a node is built of, each from the configuration.
+
+use std::path::Path;
+use std::sync::Arc;
+use std::time::Duration;
+
+use arc_swap::ArcSwap;
+use meerkat_base::key_file;
+use meerkat_base::random::random_bytes;
+use meerkat_config::Config;
+use meerkat_modules::push::Push;
+use meerkat_modules::push::gateway::{Gateway, webpush};
+use meerkat_router::account_cache::shared::SharedAccounts;
+use meerkat_router::{Domain, Domains, Router, Save, StanzaIds};
+use meerkat_services::accounts::hashing::Passwords;
+use meerkat_services::accounts::{Directory, external};
+use meerkat_services::devices::Devices;
+use meerkat_services::events::{self, Events};
+use meerkat_services::uploads::{BlobStores, Uploads};
+use meerkat_storage::cold_archive::{Bounds, Cold};
+use meerkat_storage::jobs::expiry_clock::ExpiryClock;
+use meerkat_storage::{Cache, Store, StoreError};
+use meerkat_telemetry::metrics::Metrics;
+use sha2::{Digest, Sha256};
+
+use super::StartError;
+use crate::membership::{self, OpenError};
+
+/// What nodes share besides the store, and can do without.
+pub(super) struct Shared {
+    pub(super) cache: Arc<dyn Cache>,
+    pub(super) secret: [u8; 32],
+}
+
+impl Shared {
+    pub(super) async fn open(
+        config: &Config,
+        store: &Arc<dyn Store>,
+        metrics: &Arc<Metrics>,
+    ) -> Result<Option<Shared>, StartError> {
+        if config.storage.redis.url.is_none() {
+            return Ok(None);
+        }
+        let secret = shared_key::<32>(store, "cache.keys").await?;
+        // Servers of other databases may use the same Redis.
+        let name = Sha256::digest(secret);
+        let name: String = name.iter().take(8).map(|byte| format!("{byte:02x}")).collect();
+        let cache =
+            meerkat_backends::open_cache(config, &name, metrics.clone()).map_err(StartError::Store)?;
+        Ok(cache.map(|cache| Shared { cache, secret }))
+    }
+
+    /// Of a store that no other node uses, what this one remembers is right, and quicker.
+    pub(super) fn accounts(&self, config: &Config, store: &Arc<dyn Store>) -> Option<Arc<SharedAccounts>> {
+        if config.storage.main != meerkat_config::MainStore::Postgres {
+            return None;
+        }
+        let lifetime = Duration::from_secs(config.storage.redis.account_seconds.into());
+        let statement = Duration::from_secs(config.storage.postgres.statement_seconds.into());
+        let largest = config.storage.redis.account_bytes as usize;
+        let (store, cache) = (store.clone(), self.cache.clone());
+        Some(SharedAccounts::new(store, cache, &self.secret, lifetime, statement, largest))
+    }
+}
+
+/// Who this node is, by the configuration and what the process finds around itself.
+pub(super) fn plan(config: &Config, data_dir: &Path) -> Result<membership::Plan, StartError> {
+    let refused = |why: String| StartError::Cluster(OpenError::Cluster(why));
+    let around = membership::read_environment(&meerkat_config::environment(), data_dir).map_err(refused)?;
+    membership::plan(&around, &config.cluster).map_err(|error| refused(error.to_string()))
+}
+
+pub(super) fn domains(config: &Config) -> Domains {
+    let hosts = &config.general.hosts;
+    let domain = |name: &str| Domain {
+        save: match config.save(name) {
+            meerkat_config::Save::Always => Save::Always,
+            meerkat_config::Save::UnlessDelivered => Save::UnlessDelivered,
+        },
+        strict_iq: config.domain(name).strict_iq,
+    };
+    Domains {
+        default: hosts.first().map(|host| host.as_str().to_owned()).unwrap_or_default(),
+        disabled: Default::default(),
+        by_name: hosts.iter().map(|host| (host.as_str().to_owned(), domain(host.as_str()))).collect(),
+    }
+}
+
+pub(super) fn events(
+    config: &Config,
+    store: &Arc<dyn Store>,
+    ids: StanzaIds,
+    expiry: &Arc<ExpiryClock>,
+    metrics: &Arc<Metrics>,
+) -> Result<Option<Arc<Events>>, StartError> {
+    let stream = meerkat_backends::open_events(config, metrics.clone()).map_err(StartError::Events)?;
+    let Some(stream) = stream else { return Ok(None) };
+    let settings = events::Settings {
+        bounds: meerkat_backends::outbox_bounds(config),
+        max_age: Duration::from_secs(u64::from(config.outbox.max_days) * 86_400),
+        buffer_events: config.storage.kafka.buffer_events as usize,
+    };
+    Ok(Some(Events::new(store.clone(), stream, ids, expiry.clone(), metrics.events.clone(), settings)))
+}
+
+pub(super) async fn cold(
+    config: &Config,
+    data_dir: &Path,
+    store: &Arc<dyn Store>,
+    metrics: &Arc<Metrics>,
+) -> Result<Option<Arc<Cold>>, StartError> {
+    let places = meerkat_backends::open_cold(config, data_dir, metrics.clone()).map_err(StartError::Store)?;
+    let Some(cold) = Cold::new(store.clone(), places, metrics.clone(), Bounds::default()) else {
+        return Ok(None);
+    };
+    let is_used =
+        config.modules.mam.cold.store.is_some() || cold.usage().await.map_err(StartError::Store)?.files > 0;
+    Ok(is_used.then_some(cold))
+}
+
+pub(super) async fn uploads(
+    live: &Arc<ArcSwap<Config>>,
+    data_dir: &Path,
+    store: &Arc<dyn Store>,
+    expiry: &Arc<ExpiryClock>,
+    directory: &Directory,
+    metrics: &Arc<Metrics>,
+) -> Result<Arc<Uploads>, StartError> {
+    let key = shared_key::<32>(store, "uploads.slots").await?;
+    let mut blobs =
+        meerkat_backends::open_blobs(&live.load(), data_dir, metrics.clone()).map_err(StartError::Store)?;
+    let main = blobs.remove(0);
+    let places = BlobStores::new(main, blobs, metrics);
+    let removals = directory.removals.clone();
+    Ok(Arc::new(Uploads::new(store.clone(), places, live.clone(), expiry.clone(), &key, removals)))
+}
+
+pub(super) fn directory(
+    router: &Arc<Router>,
+    live: &Arc<ArcSwap<Config>>,
+) -> Result<Arc<Directory>, StartError> {
+    let config = live.load();
+    if config.uses_directory(meerkat_config::DirectoryKind::Anonymous) {
+        let _ = router.accounts.guests.set(live.clone());
+    }
+    let passwords = Passwords::new(config.auth.hashing_threads as usize, config.auth.hashing_queue as usize);
+    let authenticators =
+        meerkat_backends::open_authenticators(&config, external::PATIENCE).map_err(StartError::Setting)?;
+    Ok(Arc::new(
+        Directory::new(router, Arc::new(passwords), live.clone()).with_authenticators(authenticators),
+    ))
+}
+
+pub(super) async fn devices(
+    router: &Arc<Router>,
+    directory: &Arc<Directory>,
+    live: &Arc<ArcSwap<Config>>,
+    data_dir: &Path,
+) -> Result<Arc<Devices>, StartError> {
+    let config = live.load_full();
+    let outer = match (
+        &config.auth.fast.key,
+        &plan(&config, data_dir).ok().and_then(|plan| Some(plan.part?.proof)),
+    ) {
+        (Some(key), _) | (None, Some(membership::Proof::Cookie(key))) => key.reveal().to_owned(),
+        (None, certificates) => {
+            if certificates.is_some() && config.auth.fast.enabled {
+                tracing::warn!(
+                    "tokens are good only on the node that gave them: set auth.fast.key to the same secret on each node"
+                );
+            }
+            let file = data_dir.join("fast.key");
+            key_file::read_or_create(&file).map_err(|error| {
+                StartError::Setting(format!("{}: {error}; or set auth.fast.key", file.display()))
+            })?
+        }
+    };
+    let stored = shared_key::<32>(&router.store, "auth.devices").await?;
+    Ok(Arc::new(Devices::new(router, directory.clone(), live.clone(), &stored, outer.as_bytes())))
+}
+
+pub(super) async fn push(router: &Router, live: &Arc<ArcSwap<Config>>) -> Result<Arc<Push>, StartError> {
+    let key =
+        router.store.shared_secret("push.vapid", webpush::new_key()).await.map_err(StartError::Store)?;
+    let gateway = Gateway::new(&live.load().modules.push, &key, router.clock).map_err(StartError::Setting)?;
+    Ok(Arc::new(Push::new(live.clone(), gateway)))
+}
+
+/// A random value that the store keeps from the first start on.
+pub(super) async fn shared_key<const N: usize>(
+    store: &Arc<dyn Store>,
+    name: &str,
+) -> Result<[u8; N], StartError> {
+    let mut proposed = vec![0; N];
+    random_bytes(&mut proposed);
+    let kept = store.shared_secret(name, proposed).await.map_err(StartError::Store)?;
+    kept.try_into()
+        .map_err(|_| StartError::Store(StoreError::Damaged(format!("the secret {name} has another length"))))
+}

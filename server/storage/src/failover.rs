@@ -1,0 +1,165 @@
+//! Databases that can be replaced under a running server, by a failover or a restore (docs/development/design/failover.md).
+
+use std::fmt;
+use std::str::FromStr;
+
+use meerkat_base::future::Fut;
+use serde::{Deserialize, Serialize};
+use tokio::sync::watch;
+
+/// Identifies one history of a database, and orders it among the others (delivery: one-database).
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Lineage {
+    /// The generation that the last `meerkatctl db accept` created, or 0.
+    pub accepted: u64,
+    /// PostgreSQL's system identifier, which a primary shares with its physical replicas. 0 if it is not available.
+    pub system: u64,
+    /// The object id of the database, which tells it from a copy on the same server.
+    pub database: u32,
+    /// PostgreSQL's timeline, which every promotion increments. 0 if it is not available.
+    pub timeline: u32,
+    /// Increases whenever commits may have been lost (delivery: unique-identifiers).
+    pub generation: u64,
+}
+
+/// Why a database is not the one that this node's cluster writes to.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Mismatch {
+    /// It predates the last `meerkatctl db accept`.
+    Superseded,
+    OtherSystem {
+        found: u64,
+        expected: u64,
+    },
+    OtherDatabase,
+    OldTimeline {
+        found: u32,
+        expected: u32,
+    },
+    OldGeneration,
+}
+
+/// The part of a store that follows its database through failovers.
+pub trait Failover: Send + Sync {
+    /// The newest lineage that this node knows of. The store refuses any database that does not continue it.
+    fn lineage(&self) -> watch::Receiver<Lineage>;
+    /// Adopts the lineage that the cluster uses, unless this node's own continues it.
+    fn require(&self, lineage: Lineage);
+    /// Whether a database of that lineage is reachable.
+    fn is_connected(&self) -> bool;
+    /// While this is set the store refuses writes: the other nodes use a database of which this one is a copy.
+    fn set_contested(&self, is_contested: bool);
+    /// The generation in use. When it changes, anything cached from the database may be wrong.
+    fn generation(&self) -> watch::Receiver<u64>;
+    /// Resolves when [`Store::health`](crate::Store::health) may give another result than before this call.
+    fn health_changed(&self) -> Fut<'static, ()>;
+}
+
+impl Lineage {
+    /// Succeeds if this is `earlier` or a successor of it.
+    pub fn continues(&self, earlier: &Lineage) -> Result<(), Mismatch> {
+        if self.accepted != earlier.accepted {
+            return if self.accepted > earlier.accepted { Ok(()) } else { Err(Mismatch::Superseded) };
+        }
+        if self.system != earlier.system {
+            return Err(Mismatch::OtherSystem { found: self.system, expected: earlier.system });
+        }
+        if self.database != earlier.database {
+            return Err(Mismatch::OtherDatabase);
+        }
+        if self.timeline < earlier.timeline {
+            return Err(Mismatch::OldTimeline { found: self.timeline, expected: earlier.timeline });
+        }
+        if self.timeline == earlier.timeline && self.generation < earlier.generation {
+            return Err(Mismatch::OldGeneration);
+        }
+        Ok(())
+    }
+
+    /// Whether this follows `earlier` without a promotion or a `db accept`: the same server was restarted, or a physical copy
+    /// of it was started.
+    pub fn is_restart_of(&self, earlier: &Lineage) -> bool {
+        self.generation > earlier.generation
+            && Lineage { generation: earlier.generation, ..*self } == *earlier
+    }
+
+    /// The newest of the lineages that nodes have announced, in the order of their announcements. Of two unrelated
+    /// lineages the first one stands, so that a misconfigured node cannot take the cluster to its database.
+    pub fn newest(announced: impl Iterator<Item = Lineage>) -> Option<Lineage> {
+        announced.reduce(|newest, next| if next.continues(&newest).is_ok() { next } else { newest })
+    }
+}
+
+/// `ACCEPTED-SYSTEM-DATABASE-TIMELINE-GENERATION`, as nodes announce it to each other.
+impl fmt::Display for Lineage {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}-{}-{}-{}-{}", self.accepted, self.system, self.database, self.timeline, self.generation)
+    }
+}
+
+impl FromStr for Lineage {
+    type Err = std::num::ParseIntError;
+
+    fn from_str(text: &str) -> Result<Lineage, Self::Err> {
+        let mut parts = text.split('-');
+        let mut next = || parts.next().unwrap_or_default();
+        Ok(Lineage {
+            accepted: next().parse()?,
+            system: next().parse()?,
+            database: next().parse()?,
+            timeline: next().parse()?,
+            generation: next().parse()?,
+        })
+    }
+}
+
+impl fmt::Display for Mismatch {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Mismatch::Superseded => f.write_str("it predates the last `meerkatctl db accept`"),
+            Mismatch::OtherSystem { found, expected } => {
+                write!(f, "it is a different database (system identifier {found}, expected {expected})")
+            }
+            Mismatch::OldTimeline { found, expected } => {
+                write!(f, "it is an old primary (timeline {found}, expected {expected} or later)")
+            }
+            Mismatch::OtherDatabase => f.write_str("it is a different database on the same server"),
+            Mismatch::OldGeneration => f.write_str("it is an outdated copy of the database"),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const KNOWN: Lineage = Lineage { accepted: 5, system: 77, database: 3, timeline: 2, generation: 10 };
+
+    #[test]
+    fn only_successors_continue_a_lineage() {
+        for (found, expected) in [
+            (KNOWN, Ok(())),
+            (Lineage { generation: 11, ..KNOWN }, Ok(())),
+            (Lineage { timeline: 3, generation: 0, ..KNOWN }, Ok(())),
+            (Lineage { accepted: 6, system: 88, database: 4, timeline: 1, generation: 6 }, Ok(())),
+            (Lineage { generation: 9, ..KNOWN }, Err(Mismatch::OldGeneration)),
+            (
+                Lineage { timeline: 1, generation: 99, ..KNOWN },
+                Err(Mismatch::OldTimeline { found: 1, expected: 2 }),
+            ),
+            (Lineage { system: 88, ..KNOWN }, Err(Mismatch::OtherSystem { found: 88, expected: 77 })),
+            (Lineage { database: 4, ..KNOWN }, Err(Mismatch::OtherDatabase)),
+            (Lineage { accepted: 0, timeline: 9, ..KNOWN }, Err(Mismatch::Superseded)),
+        ] {
+            assert_eq!(found.continues(&KNOWN), expected, "{found}");
+            assert_eq!(found.to_string().parse(), Ok(found));
+        }
+    }
+
+    #[test]
+    fn an_unrelated_lineage_does_not_displace_the_established_one() {
+        let unrelated = Lineage { system: 88, timeline: 9, generation: 99, ..KNOWN };
+        let promoted = Lineage { timeline: 3, ..KNOWN };
+        assert_eq!(Lineage::newest([KNOWN, unrelated, promoted, KNOWN].into_iter()), Some(promoted));
+    }
+}

@@ -1,0 +1,40 @@
+//! An upgrade, as a test has it: what is in memory needs none.
+
+use tokio::time::Instant;
+
+use super::Memory;
+use crate::*;
+
+/// The only step that there is, and what was before it.
+const NEWEST: u32 = 2;
+const EARLIER: u32 = 1;
+
+impl Memory {
+    /// From now on it is as if the database of an earlier release was prepared, and not finished.
+    pub fn begin_upgrade(&self) {
+        self.state.lock().prepared = Some(Instant::now());
+    }
+}
+
+impl Upgrade for Memory {
+    fn schema<'a>(&'a self) -> StoreFut<'a, SchemaStatus> {
+        self.read(|state| {
+            let version = if state.prepared.is_some() { EARLIER } else { NEWEST };
+            Ok(SchemaStatus { version, prepared: NEWEST, newest: NEWEST })
+        })
+    }
+
+    fn finish_schema<'a>(&'a self, when: Finish) -> StoreFut<'a, SchemaStatus> {
+        Box::pin(async move {
+            self.change(|state| {
+                state.prepared = state.prepared.filter(|since| match when {
+                    Finish::Now => false,
+                    Finish::After(time) => since.elapsed() < time,
+                });
+                Ok(())
+            })
+            .await?;
+            self.schema().await
+        })
+    }
+}

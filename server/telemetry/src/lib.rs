@@ -1,0 +1,26 @@
+//! What the server tells of itself: log lines, metrics, traces, and whether it is well.
+//!
+//! Nothing here knows a session or a store; they count into `metrics::Metrics` and report to
+//! `health::Health`.
+
+mod backends;
+pub mod blobs;
+pub mod cluster;
+pub mod events;
+pub mod federation;
+pub mod health;
+pub mod http;
+mod instruments;
+pub mod labels;
+pub mod limit;
+pub mod logging;
+pub mod metrics;
+pub mod otlp;
+mod page;
+mod process;
+mod pubsub;
+pub mod push;
+mod rooms;
+#[cfg(test)]
+mod tests;
+pub mod traces;

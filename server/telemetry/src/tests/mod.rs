@@ -1,0 +1,4 @@
+//! Tests of the metrics page and its documentation.
+
+mod exposition;
+mod manual;

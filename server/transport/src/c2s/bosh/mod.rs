@@ -1,0 +1,207 @@
+//! BOSH (XEP-0124, XEP-0206): a request finds its session, on whatever node.
+//!
+//! A `sid` names its node. Another node passes the request on by one command and is sent the answer by a second: a request that
+//! is held for a minute takes no place among those between nodes.
+
+mod session;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use ahash::HashMap;
+use cluster::NodeId;
+use meerkat_base::random::random_id;
+use meerkat_router::peers::{ANSWERED, NodeCommand};
+use meerkat_telemetry::limit::Bound;
+use parking_lot::Mutex;
+use tokio::sync::{mpsc, oneshot};
+use tokio::time::timeout;
+use xmpp_core::framing::Piece;
+use xmpp_core::{Element, Frame, Limits, Scanner, StreamCondition};
+
+use super::{C2s, WebClient, WebPeer};
+use session::{BoshSession, Request};
+
+const HTTPBIND: &str = "http://jabber.org/protocol/httpbind";
+/// A request may be as large as so many stanzas.
+const STANZAS: usize = 4;
+/// Requests that a session's task has not looked at yet.
+const QUEUED: usize = 8;
+/// No node holds a request for so many seconds.
+const RELAY_SECONDS: u32 = 130;
+/// Section 17.3: the client repeats its request.
+pub const TRY_AGAIN: &str = "<body xmlns='http://jabber.org/protocol/httpbind' type='error'/>";
+
+#[derive(Default)]
+pub(super) struct BoshSessions {
+    by_sid: Mutex<HashMap<String, mpsc::Sender<Request>>>,
+    /// Requests that are with other nodes. Each has a connection here, which bounds them.
+    relayed: Mutex<HashMap<u64, oneshot::Sender<String>>>,
+}
+
+/// Forgets a relayed request, also when its client goes.
+struct Relay<'a>(&'a BoshSessions, u64);
+
+impl C2s {
+    pub fn bosh_request_bytes(&self) -> usize {
+        STANZAS * self.settings.load().limits.stanza_bytes
+    }
+
+    /// Errors are answers like the others (section 17.2). No request is held longer than `longest`.
+    pub async fn answer_bosh(self: &Arc<Self>, bytes: &[u8], client: WebClient, longest: Duration) -> String {
+        let is_encrypted = client.peer.tls.is_some();
+        let (request, answer) = match self.read_bosh(bytes, is_encrypted) {
+            Ok(read) => read,
+            Err(condition) => return terminate(condition),
+        };
+        match request.body.attribute("sid").map(|sid| sid.split_once('-')?.0.parse().ok().map(NodeId)) {
+            None => self.begin_bosh(request, client, longest),
+            Some(Some(node)) if node != self.router.node() => {
+                drop(request);
+                return self.relay(node, String::from_utf8_lossy(bytes).into_owned(), is_encrypted).await;
+            }
+            Some(_) => self.bosh.pass(request),
+        }
+        answer.await.unwrap_or_else(|_| terminate("item-not-found"))
+    }
+
+    /// Another node has taken a request for a session of this one.
+    pub fn handle_relayed_request(&self, from: NodeId, number: u64, body: &str, is_encrypted: bool) {
+        let router = self.router.clone();
+        let read = self.read_bosh(body.as_bytes(), is_encrypted);
+        let answer = read.map(|(request, answer)| {
+            self.bosh.pass(request);
+            answer
+        });
+        tokio::spawn(async move {
+            let body = async { answer?.await.map_err(|_| "item-not-found") }.await.unwrap_or_else(terminate);
+            router.command(from, &NodeCommand::BoshAnswer { number, body }, ANSWERED).await
+        });
+    }
+
+    pub fn handle_relayed_answer(&self, number: u64, body: String) {
+        _ = self.bosh.relayed.lock().remove(&number).map(|waiting| waiting.send(body));
+    }
+
+    fn read_bosh(
+        &self,
+        bytes: &[u8],
+        is_encrypted: bool,
+    ) -> Result<(Request, oneshot::Receiver<String>), &'static str> {
+        let limits = self.settings.load().limits;
+        let mut scanner = Scanner::framed(Limits {
+            stanza_bytes: self.bosh_request_bytes(),
+            elements: STANZAS * limits.elements,
+            depth: limits.depth + 1,
+            ..limits
+        });
+        Piece::Header(b"").standing_alone().into_iter().chain([bytes]).for_each(|part| scanner.feed(part));
+        let body = match scanner.next().and_then(|_| scanner.next()) {
+            Ok(Some(Frame::Element(body))) if body.is("body", HTTPBIND) => body,
+            Err(error) if error.condition == StreamCondition::PolicyViolation => {
+                return Err("policy-violation");
+            }
+            _ => return Err("bad-request"),
+        };
+        // Section 14.1.
+        let rid = number(&body, "rid").filter(|rid| *rid < 1 << 53).ok_or("bad-request")?;
+        let (reply, answer) = oneshot::channel();
+        Ok((Request { rid, body, is_encrypted, reply }, answer))
+    }
+
+    fn begin_bosh(self: &Arc<Self>, request: Request, client: WebClient, longest: Duration) {
+        let WebClient { peer, local_origin } = client;
+        let config = self.settings.load().config.clone();
+        let mut all = self.bosh.by_sid.lock();
+        let has_room = all.len() < config.modules.bosh.sessions as usize;
+        if !has_room {
+            self.refuse(peer.address, Bound::Sessions);
+        }
+        let permit = match request
+            .body
+            .attribute("to")
+            .filter(|to| !to.is_empty())
+            .map(xmpp_core::jid::prepare_domain)
+        {
+            None => Err("improper-addressing"),
+            Some(Ok(domain)) if self.router.is_served(&domain) => {
+                self.admit(&peer).filter(|_| has_room).ok_or("policy-violation")
+            }
+            Some(_) => Err("host-unknown"),
+        };
+        let permit = match permit {
+            Ok(permit) => permit,
+            Err(condition) => return drop(request.reply.send(terminate(condition))),
+        };
+        let sid = format!("{}-{}", self.router.node().0, random_id());
+        let (sender, requests) = mpsc::channel(QUEUED);
+        all.insert(sid.clone(), sender);
+        drop(all);
+        let (session, socket) = BoshSession::new(
+            &sid,
+            request,
+            &config.modules.bosh,
+            longest,
+            self.bosh_request_bytes(),
+            peer.address,
+        );
+        // Its requests come by many connections: there is no channel to bind to.
+        let peer = WebPeer { tls: peer.tls.map(|_| xmpp_core::sasl::TlsInfo::of_proxy()), ..peer };
+        self.serve_page(socket, WebClient { peer, local_origin }, None);
+        let c2s = self.clone();
+        tokio::spawn(async move {
+            session.run(requests).await;
+            c2s.bosh.by_sid.lock().remove(&sid);
+            drop(permit);
+        });
+    }
+
+    async fn relay(&self, node: NodeId, body: String, is_encrypted: bool) -> String {
+        let router = &self.router;
+        let (waiting, mut answer) = oneshot::channel();
+        let relay = Relay(&self.bosh, router.cluster.next_session().number);
+        let is_up = || router.cluster.nodes().contains(&node);
+        self.bosh.relayed.lock().insert(relay.1, waiting);
+        let own = router.clone();
+        let request = NodeCommand::BoshRequest { from: router.node().0, number: relay.1, body, is_encrypted };
+        // In a task of its own, which clears up behind the command also if the client goes.
+        if is_up()
+            && matches!(
+                tokio::spawn(async move { own.command(node, &request, ANSWERED).await }).await,
+                Ok(Some(_))
+            )
+        {
+            for _ in (0..RELAY_SECONDS).take_while(|_| is_up()) {
+                if let Ok(body) = timeout(Duration::from_secs(1), &mut answer).await {
+                    return body.unwrap_or_default();
+                }
+            }
+        }
+        if is_up() { TRY_AGAIN.to_owned() } else { terminate("item-not-found") }
+    }
+}
+
+impl BoshSessions {
+    fn pass(&self, request: Request) {
+        let session = self.by_sid.lock().get(request.body.attribute("sid").unwrap_or_default()).cloned();
+        if let Some(Err(mpsc::error::TrySendError::Full(request))) =
+            session.map(|session| session.try_send(request))
+        {
+            let _ = request.reply.send(TRY_AGAIN.to_owned());
+        }
+    }
+}
+
+impl Drop for Relay<'_> {
+    fn drop(&mut self) {
+        self.0.relayed.lock().remove(&self.1);
+    }
+}
+
+pub fn terminate(condition: &str) -> String {
+    format!("<body xmlns='{HTTPBIND}' type='terminate' condition='{condition}'/>")
+}
+
+fn number(body: &Element, name: &str) -> Option<u64> {
+    body.attribute(name)?.trim().parse().ok()
+}

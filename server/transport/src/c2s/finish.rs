@@ -1,0 +1,210 @@
+//! The end of a session: the stream is told, the table, the modules, and what was in its queues goes
+//! where it must (delivery: session-end).
+
+use std::borrow::Cow;
+use std::sync::Arc;
+use std::time::Duration;
+
+use meerkat_net::socket::websocket::WebSocket;
+use meerkat_net::socket::{Socket, buffers};
+use meerkat_router::session::{Delivery, End, Full};
+use meerkat_telemetry::labels::SessionState;
+use meerkat_telemetry::limit::Bound;
+use tokio::time::Instant;
+use xmpp_core::{Element, ErrorType, Jid, Kind, Stanza, StreamCondition, StreamError, Type, ns};
+
+use super::resume::tell_end;
+use super::task::{Asked, Task};
+
+/// The last words may take so long.
+const LAST_WORDS: Duration = Duration::from_secs(2);
+
+impl Task {
+    /// When the task must look up although nobody woke it: the end of a hibernating session, or the next question to an
+    /// idle client.
+    pub(super) fn deadline(&self) -> Instant {
+        let own = self.session_deadline();
+        self.websocket().map_or(own, |web| web.next_ping().min(own))
+    }
+
+    fn websocket(&self) -> Option<&WebSocket> {
+        if let Socket::WebSocket(web) = &*self.connection.as_ref()?.socket { Some(web) } else { None }
+    }
+
+    fn session_deadline(&self) -> Instant {
+        if let Some(end) = self.transfer_out.as_ref().map(|leaving| leaving.until).or(self.hibernates_until) {
+            return end;
+        }
+        if let Some(asked) = &self.asked {
+            return asked.at + self.settings.ping_timeout;
+        }
+        let idle = Duration::from_millis(self.router.now().saturating_sub(self.session.last_heard()));
+        Instant::now() + self.settings.ping_after.saturating_sub(idle).max(Duration::from_secs(1))
+    }
+
+    pub(super) fn deadline_passed(&mut self) {
+        self.websocket().inspect(|web| web.ping_if_due());
+        if let Some(leaving) = &self.transfer_out {
+            if leaving.until <= Instant::now() {
+                self.session.end(End::Lost);
+            }
+            return;
+        }
+        if self.hibernates_until.is_some() {
+            if self.hibernates_until.is_some_and(|end| end <= Instant::now()) {
+                self.session.end(End::Lost);
+            }
+            return;
+        }
+        let idle = Duration::from_millis(self.router.now().saturating_sub(self.session.last_heard()));
+        match &self.asked {
+            Some(asked) if self.session.last_heard() != asked.last_heard => self.asked = None,
+            // XEP-0199 section 4.1: no answer is a lost connection, which a session may survive.
+            Some(asked) if asked.at.elapsed() >= self.settings.ping_timeout => {
+                self.router.metrics.refused(Bound::PingTimeoutSeconds);
+                // RFC 6120 section 4.9.3.4, should somebody read it after all.
+                if let Some(connection) = &self.connection {
+                    let timeout = StreamError::new(StreamCondition::ConnectionTimeout);
+                    self.router.metrics.stream_error(&timeout);
+                    tell_end(&connection.socket, StreamCondition::ConnectionTimeout);
+                }
+                self.lose_connection();
+            }
+            Some(_) => {}
+            None if idle >= self.settings.ping_after => self.ask_idle_client(),
+            None => {}
+        }
+    }
+
+    fn ask_idle_client(&mut self) {
+        self.asked = Some(Asked { at: Instant::now(), last_heard: self.session.last_heard() });
+        if self.unacknowledged.is_some() {
+            xmpp_core::sm::write_r(&mut self.due);
+            return;
+        }
+        let Ok(domain) = Jid::new(None, self.session.jid.domain(), None) else { return };
+        let ping = Stanza::iq(Type::Get, "ping").with_from(domain).with_to(self.session.jid.clone());
+        ping.with_child(&Element::new("ping", ns::PING)).write(&mut self.due);
+        self.router.metrics.stanza_out(Kind::Iq);
+    }
+
+    pub(super) async fn finish(mut self: Box<Self>, end: End) {
+        self.apply_signals();
+        if self.close_unless_transferred().await {
+            return self.forward().await;
+        }
+        self.set_hibernating(false);
+        match end {
+            End::Slow(Full::Stanzas) => self.router.metrics.refused(Bound::MailboxStanzas),
+            End::Slow(Full::Bytes) => self.router.metrics.refused(Bound::MailboxBytes),
+            _ => {}
+        }
+        self.last_words(end).await;
+        self.session.control.stop_reader();
+        let left = self.left();
+        // `h` counts refused stanzas too: a client that missed an error must not take its stanza for delivered.
+        if matches!(end, End::Lost | End::InDoubt)
+            && !left.iter().any(|left| is_temporary_error(&left.stanza))
+        {
+            self.c2s.timed_out.note(&self.session);
+        }
+        self.router.close_session(&self.session, end, left).await;
+        self.router.metrics.sessions.of(SessionState::Connected).add(-1);
+        self.session.control.finished();
+    }
+
+    /// Writes what is still due, and why the stream ends.
+    async fn last_words(&mut self, end: End) {
+        let Some(connection) = self.connection.take() else { return };
+        let mut out = buffers::write_buffer();
+        out.0.append(&mut self.due);
+        let mut written: Vec<Arc<Delivery>> = Vec::new();
+        if matches!(end, End::Closed | End::Shutdown | End::Removed | End::InDoubt | End::RolledBack) {
+            // RFC 6120 section 4.4: what was on its way is flushed before the stream closes. Who removed its own
+            // account is to read the answer.
+            self.flushing = true;
+            self.session.control.set_inactive(false);
+            while !self.is_blocked()
+                && let Some(delivery) = self.next_delivery()
+            {
+                self.encode(delivery, &mut out.0, &mut written);
+            }
+        }
+        // Some clients send unacknowledged stanzas again only after a broken connection, and not after a closed stream.
+        if end != End::InDoubt || self.session.sm_id.get().is_none() {
+            if let Some(error) = stream_error(end, self.session.end_reason()) {
+                self.router.metrics.stream_error(&error);
+                out.0.extend_from_slice(&error.to_xml());
+            }
+            out.0.extend_from_slice(b"</stream:stream>");
+        }
+        self.router.metrics.bytes_out(out.0.len());
+        let socket = connection.socket;
+        let done = tokio::time::timeout(LAST_WORDS, socket.write_all(&out.0)).await;
+        match matches!(done, Ok(Ok(()))) {
+            true => written.iter().for_each(|delivery| self.acknowledged_by_client(delivery)),
+            false => written.into_iter().for_each(|delivery| drop(self.send_queue.push(delivery))),
+        }
+        socket.close();
+    }
+
+    /// Writes why the stream ends, without waiting.
+    pub(super) fn write_stream_error(&self, socket: &Socket, end: End) {
+        // See `last_words` for a commit in doubt.
+        let error = stream_error(end, self.session.end_reason()).filter(|_| end != End::InDoubt);
+        if let Some(error) = error {
+            self.router.metrics.stream_error(&error);
+            let _ = socket.try_write(&error.to_xml());
+        }
+    }
+
+    /// Everything that was given to the session and that its client did not take, in order.
+    fn left(&mut self) -> Vec<Arc<Delivery>> {
+        let mut left = Vec::new();
+        if let Some(unacknowledged) = self.unacknowledged.take() {
+            left.extend(unacknowledged.queue.into_items());
+        }
+        while let Some(delivery) = self.send_queue.pop() {
+            left.push(delivery);
+        }
+        left.extend(std::iter::from_fn(|| self.session.take()));
+        left.extend(self.session.take_live_buffer());
+        left
+    }
+}
+
+fn is_temporary_error(stanza: &Stanza) -> bool {
+    stanza.error().is_some_and(|error| error.type_ == ErrorType::Wait)
+}
+
+fn stream_error(end: End, reason: Option<String>) -> Option<StreamError> {
+    match end {
+        End::Closed | End::Failed | End::Lost => None,
+        End::Replaced => Some(
+            StreamError::new(StreamCondition::Conflict)
+                .with_text("replaced by a new session with the same resource"),
+        ),
+        End::Kicked => {
+            let error = StreamError::new(StreamCondition::PolicyViolation);
+            let text = reason.map_or(Cow::Borrowed("the session was ended by an operator"), Cow::Owned);
+            Some(error.with_text(text))
+        }
+        End::Removed => {
+            Some(StreamError::new(StreamCondition::NotAuthorized).with_text("the account is gone"))
+        }
+        End::Slow(_) => {
+            Some(StreamError::new(StreamCondition::ResourceConstraint).with_text("too slow to keep up"))
+        }
+        End::InDoubt => Some(
+            StreamError::new(StreamCondition::InternalServerError)
+                .with_text("the outcome of the last stanza is unknown"),
+        ),
+        End::RolledBack => {
+            Some(StreamError::new(StreamCondition::Reset).with_text("recent changes of the roster were lost"))
+        }
+        End::HostGone => {
+            Some(StreamError::new(StreamCondition::HostGone).with_text("the domain is no longer served"))
+        }
+        End::Shutdown => Some(StreamError::new(StreamCondition::SystemShutdown)),
+    }
+}

@@ -1,0 +1,163 @@
+//! Client connections: TLS, negotiation, and the two tasks of a bound session.
+//!
+//! ```text
+//! listener -> negotiation -> bind ---> reader -> router
+//!                 |                      | said (session/link.rs)
+//!                 `-> resume             v
+//!                               mailbox -> task -> socket
+//! ```
+
+mod bind;
+pub(crate) mod bosh;
+mod finish;
+mod hibernation;
+mod negotiation;
+mod reader;
+mod resume;
+mod send_queue;
+mod settings;
+mod task;
+mod transfer_in;
+mod transfer_out;
+mod web;
+
+use std::net::SocketAddr;
+use std::sync::Arc;
+
+use arc_swap::ArcSwap;
+use meerkat_base::future::Fut;
+use meerkat_config::{Config, TlsMode};
+use meerkat_net::socket::{Socket, memory};
+use meerkat_net::tls::{AcceptError, Tls};
+use meerkat_router::Router;
+use meerkat_services::accounts::Directory;
+use meerkat_services::accounts::hashing::Passwords;
+use meerkat_services::devices::Devices;
+use meerkat_services::invites::Invites;
+use meerkat_telemetry::limit::Bound;
+use tokio::sync::watch;
+use tokio::time::Instant;
+
+use crate::admission::Admission;
+use crate::listener::Arrival;
+use negotiation::Negotiator;
+use settings::Settings;
+pub use web::{WebClient, WebPeer};
+
+/// What every client connection needs.
+pub struct C2s {
+    pub router: Arc<Router>,
+    pub tls: Arc<Tls>,
+    pub admission: Arc<Admission>,
+    pub passwords: Arc<Passwords>,
+    /// Makes keys that an account lacks while its password is at hand.
+    directory: Arc<Directory>,
+    pub devices: Arc<Devices>,
+    pub invites: Arc<Invites>,
+    bosh: bosh::BoshSessions,
+    /// What streams and sessions are told, made of the configuration.
+    settings: ArcSwap<Settings>,
+    timed_out: resume::TimedOut,
+    /// The key of fake salts, shared by all nodes.
+    fake_key: [u8; 32],
+    /// True when the server stops.
+    stopping: watch::Receiver<bool>,
+}
+
+impl C2s {
+    pub fn new(
+        router: Arc<Router>,
+        tls: Arc<Tls>,
+        admission: Arc<Admission>,
+        (directory, devices, invites): (Arc<Directory>, Arc<Devices>, Arc<Invites>),
+        config: Arc<Config>,
+        fake_key: [u8; 32],
+        stopping: watch::Receiver<bool>,
+    ) -> Arc<C2s> {
+        let settings = ArcSwap::from_pointee(Settings::new(config, &router, fake_key));
+        let (timed_out, passwords) = (resume::TimedOut::default(), directory.passwords.clone());
+        Arc::new(C2s {
+            router,
+            tls,
+            admission,
+            passwords,
+            directory,
+            devices,
+            invites,
+            bosh: Default::default(),
+            settings,
+            timed_out,
+            fake_key,
+            stopping,
+        })
+    }
+
+    /// For connections and sessions from now on.
+    pub fn reload(&self, config: Arc<Config>) {
+        self.admission.reload(&config);
+        self.settings.store(Arc::new(Settings::new(config, &self.router, self.fake_key)));
+    }
+
+    /// Serves an accepted connection until it is bound or gone.
+    pub async fn serve(self: Arc<Self>, arrival: Arrival, mode: TlsMode) {
+        self.router.metrics.connections_accepted.add(1);
+        let settings = self.settings.load_full();
+        let until = settings.unauthenticated_until();
+        let Some((stream, peer, permit)) = arrival.admit(&self.admission, &self.router.metrics).await else {
+            return;
+        };
+        let (socket, tls) = match mode {
+            TlsMode::Direct => match self.tls.accept(stream, None, true, until - Instant::now()).await {
+                Ok(accepted) => (Socket::tls(accepted.socket, accepted.connection), Some(accepted.info)),
+                Err(AcceptError::TimedOut) => return self.refuse(peer, Bound::UnauthenticatedSeconds),
+                Err(error) => return tracing::debug!(%peer, %error, "no TLS"),
+            },
+            TlsMode::Starttls | TlsMode::StarttlsOptional | TlsMode::None => (Socket::Plain(stream), None),
+        };
+        Negotiator::new(self, settings, socket, tls, peer, mode, Some(permit)).run(until).await;
+    }
+
+    fn refuse(&self, peer: SocketAddr, bound: Bound) {
+        self.router.metrics.refused(bound);
+        tracing::debug!(%peer, ?bound, "a connection was refused");
+    }
+
+    /// Serves a connection in memory, as a listener without TLS would. For tests in paused time.
+    pub fn serve_memory_socket(
+        self: Arc<Self>,
+        socket: memory::MemorySocket,
+        mode: TlsMode,
+    ) -> Fut<'static, ()> {
+        let settings = self.settings.load_full();
+        let peer = socket.peer();
+        let until = settings.unauthenticated_until();
+        Box::pin(Negotiator::new(self, settings, Socket::Memory(socket), None, peer, mode, None).run(until))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use meerkat_router::session::Session;
+
+    use super::reader::Reader;
+    use super::task::Task;
+
+    /// What every idle session carries beside its socket. A future that grew holds something that is needed
+    /// only now and then: box that.
+    #[test]
+    fn an_idle_session_is_small() {
+        fn future<A, F: Future>(_: fn(A) -> F) -> usize {
+            size_of::<F>()
+        }
+        let sizes = [
+            ("the reader", size_of::<Reader>(), 448),
+            ("the reader's future", future(Reader::run), 192),
+            ("the task", size_of::<Task>(), 224),
+            ("the task's future", future(Task::run), 384),
+            ("the session", size_of::<Session>(), 624),
+        ];
+        for (what, bytes, limit) in sizes {
+            assert!(bytes <= limit, "{what}: {bytes} bytes, at most {limit}");
+        }
+    }
+}

@@ -1,0 +1,148 @@
+//! The things that follow a login by SASL2 in the same request: new keys, a token, and a resumed or a new session.
+
+use std::time::Duration;
+
+use meerkat_router::session::control::Enable;
+use meerkat_router::session::{End, Wants};
+use meerkat_services::archive::{self, Source};
+use meerkat_services::devices::sessions_of;
+use xmpp_core::stream::{Bind2, Inline, InlineSession};
+use xmpp_core::{BareJid, Condition, Element, Jid, StreamCondition, StreamError, ns, sm};
+
+use super::{Negotiator, Outcome};
+use crate::c2s::bind::{PREDECESSOR, bind};
+use crate::c2s::resume;
+
+/// `<bound/>` does without the archive's ends rather than wait longer for them.
+const METADATA: Duration = Duration::from_secs(1);
+
+impl Negotiator {
+    pub(super) async fn inline(&mut self, account: &BareJid, mut inline: Box<Inline>) {
+        if let Some(proved) = self.login.secret.as_ref().filter(|_| !inline.secrets.is_empty())
+            && let Err(error) =
+                self.c2s.directory.add_secrets(account, proved, std::mem::take(&mut inline.secrets)).await
+        {
+            tracing::debug!(jid = %account, %error, "an account did not get the keys that it lacks");
+        }
+        let mark = self.login.revocable.take();
+        let mark = mark.or_else(|| Some(self.c2s.devices.mark(account, inline.agent.as_ref()?)));
+        let proof = self.login.proof();
+        let token = match self.c2s.devices.record_login(account, mark.as_deref(), &proof, &inline).await {
+            Err(_) if inline.invalidate => {
+                let error = StreamError::new(StreamCondition::ResourceConstraint);
+                return self
+                    .negotiation
+                    .handle_error(error.with_text("the token cannot be ended now; try again"));
+            }
+            // The client has its password, or its former token.
+            token => token.unwrap_or_default(),
+        };
+        self.login.revocable = mark.clone().filter(|_| self.login.is_by_token() && !inline.invalidate);
+        let (mut session, mut results) = (None, Vec::new());
+        if let Some(wanted) = &inline.resume {
+            session = self.resume_inline(account, wanted, &mut results).await;
+        }
+        if let (None, Some(wanted)) = (&session, &inline.bind) {
+            let mark = mark.unwrap_or_else(|| hex::encode(rand::random::<[u8; 6]>()));
+            session = self.bind_inline(account, wanted, &mark, &mut results).await;
+        }
+        results.extend(token);
+        self.negotiation.answer_inline(session.unwrap_or(InlineSession::None), results);
+    }
+
+    async fn resume_inline(
+        &mut self,
+        account: &BareJid,
+        wanted: &sm::Resume,
+        results: &mut Vec<Element>,
+    ) -> Option<InlineSession> {
+        let found = resume::find(&self.c2s, &self.settings, account, wanted, self.peer()).await;
+        let session = found
+            .map_err(|h| results.extend(Element::parse(&sm::failed(Condition::ItemNotFound, h))))
+            .ok()?;
+        // Its former reader has come to rest, so that the count stands.
+        results.push(
+            Element::new("resumed", ns::SM)
+                .attr("previd", &wanted.previd)
+                .attr("h", session.inbound.handled().to_string()),
+        );
+        let jid = session.jid.clone();
+        self.outcome = Some(Outcome::Resumed { session, previd: None, h: wanted.h });
+        Some(InlineSession::Resumed(jid))
+    }
+
+    /// The archive is read last: a message in between comes live and stands in it too, and none is missed.
+    async fn bind_inline(
+        &mut self,
+        account: &BareJid,
+        wanted: &Bind2,
+        mark: &str,
+        results: &mut Vec<Element>,
+    ) -> Option<InlineSession> {
+        let router = self.c2s.router.clone();
+        let config = self.settings.config.clone();
+        let jid = self.claim_address(account, &wanted.tag, mark).await?;
+        let bound = bind(router.clone(), config.clone(), jid.clone(), true, self.peer()).await.ok()?;
+        let session = &bound.session;
+        let mut result = Element::new("bound", ns::BIND2);
+        session.set_wants(Wants::Carbons, wanted.carbons && config.modules.carbons.enabled);
+        if wanted.inactive && self.settings.reader.csi {
+            session.control.signal(session, |said| said.active = Some(false));
+        }
+        if router.modules().has_archives {
+            let source = Source { number: session.account, jid: account.clone(), room: None };
+            result = result.children(
+                tokio::time::timeout(METADATA, archive::metadata(&source, &router))
+                    .await
+                    .into_iter()
+                    .flatten(),
+            );
+        }
+        if let Some(enable) = wanted.enable {
+            let Enable { answer, resume_seconds } =
+                resume::enable(&router, session, enable, self.settings.reader.resume_seconds);
+            session
+                .control
+                .signal(session, |said| said.enable = Some(Enable { answer: Vec::new(), resume_seconds }));
+            result = result.children(Element::parse(&answer));
+        }
+        results.push(result);
+        let is_managed = wanted.enable.is_some();
+        self.outcome = Some(Outcome::Bound(bound));
+        Some(InlineSession::Bound { jid, is_managed })
+    }
+
+    /// A device has one session, whatever its tag. The tabs of a page are one device, and each keeps its own.
+    async fn claim_address(&self, account: &BareJid, tag: &str, mark: &str) -> Option<Jid> {
+        let router = &self.c2s.router;
+        let stem = if tag.is_empty() { mark.to_owned() } else { format!("{tag}/{mark}") };
+        let jid = account.with_resource(&stem).ok()?;
+        let former = sessions_of(router, account, mark);
+        if !self.socket.is_of_page() {
+            for entry in former.iter().filter(|entry| entry.jid != jid) {
+                router.end_session(entry.session, End::Replaced, PREDECESSOR).await;
+            }
+            return Some(jid);
+        }
+        for tab in std::iter::once(Some(jid))
+            .chain(('a'..='z').map(|tab| account.with_resource(&format!("{stem}{tab}")).ok()))
+        {
+            match former.iter().find(|entry| Some(&entry.jid) == tab.as_ref()) {
+                Some(entry) if router.is_connected(entry.session).await => {}
+                _ => return tab,
+            }
+        }
+        None
+    }
+
+    /// A device that has shown a token may have been revoked while its stream waited to bind.
+    pub(super) async fn is_revoked(&self, jid: &Jid, owner: meerkat_storage::AccountNumber) -> bool {
+        let Some(mark) =
+            self.login.revocable.as_ref().filter(|_| !self.settings.config.has_guests(jid.domain()))
+        else {
+            return false;
+        };
+        let devices = self.c2s.devices.list(&jid.bare(), owner).await.unwrap_or_default();
+        !devices.iter().any(|(known, device)| known == mark && device.has_token())
+    }
+}

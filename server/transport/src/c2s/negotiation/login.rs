@@ -1,0 +1,190 @@
+//! The answers to a login's questions: keys, passwords, tokens; and the count of its outcome.
+
+use meerkat_services::accounts::hashing::Busy;
+use meerkat_services::devices::{Grant, Proof};
+use meerkat_telemetry::labels::Login;
+use meerkat_telemetry::limit::Bound as Limit;
+use xmpp_core::BareJid;
+use xmpp_core::sasl::{AuthError, Mechanism, Password, PasswordCheck, ScramHash, ScramSecret, TokenProof};
+use xmpp_core::stream::{Lookup, UserAgent, Verdict};
+
+use super::Negotiator;
+
+/// The findings about the login that is under way, or has succeeded.
+#[derive(Default)]
+pub(super) struct LoginState {
+    pub mechanism: Option<Mechanism>,
+    /// The keys by which it is checked, and all hashes of which the account has some.
+    pub secret: Option<ScramSecret>,
+    pub hashes: Vec<ScramHash>,
+    /// The mark of a device that has shown a token. Its session bears it, so that a revocation finds that.
+    pub revocable: Option<String>,
+    /// Of a token, or of a directory.
+    proof: Option<Proof>,
+    /// The password that the client has shown by PLAIN, and that was right.
+    password: Option<Password>,
+    /// It is refused because of those that failed before it.
+    limited: bool,
+}
+
+impl LoginState {
+    pub fn is_by_token(&self) -> bool {
+        self.mechanism.is_some_and(Mechanism::is_token)
+    }
+
+    pub fn proof(&mut self) -> Proof {
+        self.proof.take().unwrap_or_else(|| {
+            Proof::Secret(Grant {
+                salt: self.secret.as_ref().map(|secret| hex::encode(&secret.salt)),
+                until: None,
+            })
+        })
+    }
+}
+
+impl Negotiator {
+    /// Whether a login may be looked at, after those that failed.
+    async fn may_log_in(&mut self, account: &BareJid) -> bool {
+        let allowed = self.c2s.admission.may_log_in(self.peer.ip(), account).await;
+        self.login.limited = allowed.is_err();
+        allowed.map_err(|bound| self.c2s.router.metrics.refused(bound)).is_ok()
+    }
+
+    /// Asks the domain's directory. `named` is the domain itself where only the secret names the account.
+    pub(super) async fn verify(&mut self, named: &BareJid, secret: &Password) -> Result<BareJid, AuthError> {
+        if !self.may_log_in(named).await {
+            return Err(AuthError::Unavailable);
+        }
+        let verified = self.c2s.directory.verify(named.local(), named.domain(), secret.as_str()).await;
+        let identified = verified.map_err(|_| AuthError::Unavailable)?.ok_or(AuthError::WrongPassword)?;
+        self.login.proof = Some(Proof::Secret(Grant { salt: None, until: identified.until }));
+        match self.c2s.router.accounts.find(&identified.account).get().await {
+            Ok(Some(account)) if account.banned => Err(AuthError::AccountDisabled),
+            Ok(Some(_)) => Ok(identified.account),
+            Ok(None) | Err(_) => Err(AuthError::Unavailable),
+        }
+    }
+
+    pub(super) async fn verify_token(
+        &mut self,
+        account: BareJid,
+        agent: &UserAgent,
+        mechanism: Mechanism,
+        proof: &TokenProof,
+    ) -> Result<(BareJid, Vec<u8>), AuthError> {
+        let mark = self.c2s.devices.mark(&account, agent);
+        // Failures count for the device and its address, not for the account: a forgotten phone locks nobody out.
+        let device =
+            BareJid::new(Some(&mark), cluster::RESERVED_DOMAIN).map_err(|_| AuthError::Unavailable)?;
+        if !self.may_log_in(&device).await {
+            return Err(AuthError::Unavailable);
+        }
+        let verified = self.c2s.devices.verify(&account, &mark, mechanism, proof).await;
+        if let Err(AuthError::CredentialsExpired) = verified {
+            self.c2s.admission.failed_login(self.peer.ip(), Some(&device)).await;
+        }
+        let (proof, answer) = verified?;
+        self.login.proof = Some(proof);
+        self.login.revocable = Some(mark);
+        Ok((account, answer))
+    }
+
+    pub(super) async fn secret(&mut self, account: &BareJid, mechanism: Mechanism) -> Lookup {
+        if !self.may_log_in(account).await {
+            return Lookup::Unavailable;
+        }
+        // Nothing else is asked of the store: a second question about an account that is there would take its time.
+        let (secrets, banned) = match self.c2s.router.store.secrets(account).await {
+            Ok(Some(secrets)) => (secrets.by_hash, secrets.banned),
+            Ok(None) => return Lookup::Missing,
+            Err(_) => return Lookup::Unavailable,
+        };
+        self.login.hashes = secrets.iter().map(|secret| secret.hash).collect();
+        self.login.secret = secret_for(mechanism, secrets);
+        match (self.login.secret.clone(), banned) {
+            (None, _) => {
+                tracing::debug!(jid = %account, mechanism = mechanism.name(), "an account has no keys for a mechanism");
+                Lookup::Missing
+            }
+            (Some(secret), true) => Lookup::Refused { secret, error: AuthError::AccountDisabled },
+            (Some(secret), false) => Lookup::Found(secret),
+        }
+    }
+
+    /// Milliseconds of hashing, off the reactor's threads.
+    pub(super) async fn check_password(&mut self, check: PasswordCheck) {
+        let verdict = match self.c2s.passwords.run(move || (check.run(), check)).await {
+            Ok((true, check)) => {
+                self.login.password = Some(check.into_password());
+                Verdict::Right
+            }
+            Ok((false, _)) => Verdict::Wrong,
+            Err(Busy) => {
+                self.c2s.router.metrics.refused(Limit::HashingQueue);
+                Verdict::Unavailable
+            }
+        };
+        self.negotiation.answer_checked(verdict);
+    }
+
+    pub(super) async fn authenticated(&mut self, account: &BareJid, mechanism: Mechanism) {
+        self.login.mechanism = Some(mechanism);
+        if let Some(password) = self.login.password.take() {
+            self.login.hashes = ScramHash::ALL.into();
+            // On the heap: other logins need no room for it.
+            let completed = Box::pin(self.c2s.directory.complete_secrets(account, password.as_str())).await;
+            if let Err(error) = completed {
+                // The account goes on with the keys that it has, and the next login tries again.
+                tracing::debug!(jid = %account, %error, "an account did not get the keys that it lacks");
+            }
+        }
+        if !mechanism.is_token() {
+            self.c2s.admission.logged_in(self.peer.ip(), account).await;
+        }
+        self.count(mechanism, Login::Success);
+    }
+
+    pub(super) async fn failed(
+        &mut self,
+        account: Option<BareJid>,
+        mechanism: Option<Mechanism>,
+        error: AuthError,
+    ) {
+        tracing::info!(peer = %self.peer, ?account, ?mechanism, ?error, "a login failed");
+        let result = if std::mem::take(&mut self.login).limited { Login::Limited } else { outcome(error) };
+        if let Some(mechanism) = mechanism {
+            self.count(mechanism, result);
+        }
+        if error.is_failed_login() {
+            self.c2s.admission.failed_login(self.peer.ip(), account.as_ref()).await;
+        }
+    }
+
+    fn count(&self, mechanism: Mechanism, result: Login) {
+        if let Ok(mechanism) = mechanism.name().parse() {
+            self.c2s.router.metrics.login(mechanism, result);
+        }
+    }
+}
+
+/// The secret by which a mechanism is checked. Any serves PLAIN; best the one that a fake would have (settings.rs), since
+/// others take another time.
+fn secret_for(mechanism: Mechanism, mut secrets: Vec<ScramSecret>) -> Option<ScramSecret> {
+    let hash = mechanism.hash().unwrap_or(ScramHash::Sha256);
+    match secrets.iter().position(|secret| secret.hash == hash) {
+        Some(at) => Some(secrets.swap_remove(at)),
+        None if mechanism == Mechanism::Plain => secrets.pop(),
+        None => None,
+    }
+}
+
+fn outcome(error: AuthError) -> Login {
+    match error {
+        AuthError::Aborted => Login::Aborted,
+        AuthError::AccountDisabled => Login::Disabled,
+        AuthError::CredentialsExpired => Login::NotAuthorized,
+        AuthError::Unavailable => Login::Temporary,
+        error if error.is_failed_login() => Login::NotAuthorized,
+        _ => Login::Malformed,
+    }
+}

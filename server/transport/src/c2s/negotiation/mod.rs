@@ -1,0 +1,398 @@
+//! Drives a client's stream from its first byte to its session: bytes in, actions out, answers from
+//! the store (the states themselves are `xmpp_core::stream`).
+
+mod inline;
+mod login;
+
+use std::io::ErrorKind;
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::Duration;
+
+use meerkat_base::random::random_bytes;
+use meerkat_base::rate_limit::token_bucket::Bucket;
+use meerkat_config::TlsMode;
+use meerkat_net::local_origin::LocalOrigin;
+use meerkat_net::socket::{Socket, buffers};
+use meerkat_router::hooks::RegistrationState;
+use meerkat_router::session::{ClientConnection, Session};
+use meerkat_telemetry::limit::Bound as Limit;
+use tokio::time::Instant;
+use xmpp_core::sasl::{AuthError, TlsInfo};
+use xmpp_core::sm::Resume;
+use xmpp_core::stream::{Action, Established, Negotiation, Verdict};
+use xmpp_core::xml::{Frame, Scanner};
+use xmpp_core::{BareJid, Condition, Jid, StanzaError, StreamCondition, StreamError, Type};
+
+use super::bind::{Bound, bind};
+use super::reader::Reader;
+use super::settings::Settings;
+use super::task::{Connection, Task};
+use super::{C2s, resume};
+use crate::admission::Permit;
+use login::LoginState;
+
+pub struct Negotiator {
+    c2s: Arc<C2s>,
+    settings: Arc<Settings>,
+    socket: Arc<Socket>,
+    scanner: Scanner,
+    negotiation: Negotiation,
+    peer: SocketAddr,
+    permit: Option<Permit>,
+    login: LoginState,
+    registration: RegistrationState,
+    /// Here, or at a trusted proxy.
+    is_encrypted: bool,
+    local_origin: Option<LocalOrigin>,
+    /// Answers are written when nothing more is to be read: requests that came together cost one write.
+    unsent: Vec<u8>,
+    /// Where the stream goes, as its header says: the certificate follows from it.
+    to: Option<String>,
+    /// Bytes that came so far.
+    received: usize,
+    has_registered: bool,
+    outcome: Option<Outcome>,
+    /// The connection is the session's now.
+    handed_over: bool,
+}
+
+/// What the negotiation came to.
+enum Outcome {
+    Bound(Bound),
+    Resumed { session: Arc<Session>, previd: Option<String>, h: u32 },
+}
+
+/// Is there more to do?
+#[derive(PartialEq)]
+enum Progress {
+    Going,
+    /// A frame, or bytes, are needed.
+    Hungry,
+    Over,
+}
+
+impl Negotiator {
+    pub fn new(
+        c2s: Arc<C2s>,
+        settings: Arc<Settings>,
+        socket: Socket,
+        tls: Option<TlsInfo>,
+        peer: SocketAddr,
+        mode: TlsMode,
+        permit: Option<Permit>,
+    ) -> Negotiator {
+        let is_encrypted = tls.is_some();
+        let mut negotiation = Negotiation::new(settings.stream(mode), tls, &mut random_bytes);
+        if c2s.invites.expects_somebody(c2s.router.now()) {
+            negotiation.expect_invited();
+        }
+        let scanner = if socket.is_of_page() {
+            Scanner::framed(settings.limits)
+        } else {
+            Scanner::new(settings.limits)
+        };
+        Negotiator {
+            c2s,
+            settings,
+            socket: Arc::new(socket),
+            scanner,
+            negotiation,
+            peer,
+            permit,
+            login: LoginState::default(),
+            registration: RegistrationState::default(),
+            is_encrypted,
+            local_origin: None,
+            unsent: Vec::new(),
+            to: None,
+            received: 0,
+            has_registered: false,
+            outcome: None,
+            handed_over: false,
+        }
+    }
+
+    pub fn with_local_origin(mut self, origin: Option<LocalOrigin>) -> Negotiator {
+        self.local_origin = origin;
+        self
+    }
+
+    /// Runs until the session is there, the client is gone, or its time is over.
+    pub async fn run(mut self, until: Instant) {
+        let (mut stopping, mut until) = (self.c2s.stopping.clone(), until);
+        let ended = loop {
+            tokio::select! {
+                is_over = self.negotiate() => match is_over {
+                    true => break true,
+                    false => until = self.settings.unauthenticated_until(),
+                },
+                _ = tokio::time::sleep_until(until) => {
+                    self.c2s.router.metrics.refused(Limit::UnauthenticatedSeconds);
+                    self.negotiation.handle_timeout();
+                    break false;
+                }
+                _ = stopping.wait_for(|stopping| *stopping) => {
+                    self.negotiation.handle_shutdown();
+                    break false;
+                }
+            }
+        };
+        if !ended {
+            // What is left to do is a last word.
+            let last = async { while self.act().await == Progress::Going {} };
+            let _ = tokio::time::timeout(Duration::from_secs(2), last).await;
+        }
+        if let Some(error) = self.negotiation.error() {
+            self.c2s.router.metrics.stream_error(error);
+        }
+        if !self.handed_over {
+            // A session that its client was not told of, or cannot use any more, ends now.
+            self.outcome = None;
+            self.socket.close();
+            self.socket.linger().await;
+        }
+    }
+
+    /// False: an account was made. Whoever makes many has as long for the next one, and as many bytes.
+    async fn negotiate(&mut self) -> bool {
+        loop {
+            match self.act().await {
+                Progress::Going if std::mem::take(&mut self.has_registered) => {
+                    self.received = 0;
+                    return false;
+                }
+                Progress::Going => {}
+                Progress::Over => return true,
+                Progress::Hungry => match self.scanner.next() {
+                    Ok(Some(frame)) => {
+                        if let Frame::Header(header) = &frame {
+                            self.to.clone_from(&header.to);
+                        }
+                        self.negotiation.handle_frame(frame, &mut random_bytes);
+                    }
+                    Ok(None) => {
+                        if self.flush().await == Progress::Over {
+                            return true;
+                        }
+                        self.feed().await
+                    }
+                    Err(error) => self.negotiation.handle_error(error),
+                },
+            }
+        }
+    }
+
+    async fn flush(&mut self) -> Progress {
+        let bytes = std::mem::take(&mut self.unsent);
+        self.c2s.router.metrics.bytes_out(bytes.len());
+        if self.socket.write_all(&bytes).await.is_ok() { Progress::Going } else { Progress::Over }
+    }
+
+    async fn feed(&mut self) {
+        let mut buffer = buffers::read_buffer();
+        let read = loop {
+            match self.socket.try_read(&mut buffer) {
+                Ok(read) => break read,
+                Err(e) if e.kind() == ErrorKind::WouldBlock => {}
+                Err(_) => break 0,
+            }
+            if self.socket.readable().await.is_err() {
+                break 0;
+            }
+        };
+        if read == 0 {
+            return self.negotiation.handle_eof();
+        }
+        self.received += read;
+        self.c2s.router.metrics.bytes_in(read);
+        if self.received > self.settings.config.limits.unauthenticated_bytes as usize {
+            self.c2s.router.metrics.refused(Limit::UnauthenticatedBytes);
+            let error = StreamError::new(StreamCondition::PolicyViolation)
+                .with_text("too much before authentication");
+            return self.negotiation.handle_error(error);
+        }
+        self.scanner.feed(&buffer[..read]);
+    }
+
+    /// Does the next action.
+    async fn act(&mut self) -> Progress {
+        let Some(action) = self.negotiation.poll_action() else { return Progress::Hungry };
+        match action {
+            Action::Send(bytes) => self.unsent.extend(bytes),
+            Action::StartTls { proceed } => return self.start_tls(proceed).await,
+            Action::NewStream => self.scanner.reset(),
+            Action::Secret { account, mechanism } => {
+                let lookup = self.secret(&account, mechanism).await;
+                self.negotiation.answer_secret(lookup, &mut random_bytes);
+            }
+            Action::CheckPassword(check) => self.check_password(check).await,
+            Action::VerifyPassword { account, password } => {
+                let verified = Box::pin(self.verify(&account, &password)).await;
+                self.negotiation.answer_checked(verified.map_or_else(Verdict::Refused, |_| Verdict::Right));
+            }
+            Action::VerifyBearer { host, token } => {
+                let verified = match BareJid::new(None, &host.name) {
+                    Ok(domain) => Box::pin(self.verify(&domain, &token)).await,
+                    Err(_) => Err(AuthError::Unavailable),
+                };
+                self.negotiation.answer_verified(verified.map(|account| (account, Vec::new())));
+            }
+            Action::VerifyToken { account, agent, mechanism, proof } => {
+                let verified = Box::pin(self.verify_token(account, &agent, mechanism, &proof)).await;
+                self.negotiation.answer_verified(verified);
+            }
+            Action::StoredHashes { .. } => self.negotiation.answer_hashes(&self.login.hashes),
+            Action::Inline { account, inline } => Box::pin(self.inline(&account, inline)).await,
+            Action::Authenticated { account, mechanism } => self.authenticated(&account, mechanism).await,
+            Action::AuthFailed { account, mechanism, error } => {
+                self.failed(account, mechanism, error).await;
+            }
+            Action::Register { host, request } => {
+                let router = self.c2s.router.clone();
+                match router
+                    .answer_before_login(&request, &host.name, self.peer.ip(), &mut self.registration)
+                    .await
+                {
+                    Some(reply) => {
+                        self.has_registered = request.type_ == Type::Set && !reply.is_error();
+                        self.negotiation.answer_register(&reply);
+                        return self.flush().await;
+                    }
+                    None => self.negotiation.handle_error(StreamCondition::NotAuthorized.into()),
+                }
+            }
+            Action::Bind { jid, by_server } => self.bind(jid, by_server).await,
+            Action::Resume { account, resume } => self.resume(&account, resume).await,
+            Action::Established(established) => {
+                if self.flush().await == Progress::Going {
+                    self.established(established);
+                }
+                return Progress::Over;
+            }
+            Action::Close => {
+                self.flush().await;
+                return Progress::Over;
+            }
+        }
+        Progress::Going
+    }
+
+    async fn start_tls(&mut self, proceed: &'static [u8]) -> Progress {
+        // RFC 6120 section 5.4.3.3: nothing that came in the clear is taken for encrypted.
+        if !self.scanner.take_rest().iter().all(u8::is_ascii_whitespace) {
+            self.negotiation.handle_injection();
+            return Progress::Going;
+        }
+        self.unsent.extend(proceed);
+        if self.flush().await == Progress::Over {
+            return Progress::Over;
+        }
+        let limits = self.settings.limits;
+        self.scanner = Scanner::new(limits);
+        let placeholder = Arc::new(Socket::Closed);
+        let Ok(stream) = std::mem::replace(&mut self.socket, placeholder).into_plain() else {
+            return Progress::Over;
+        };
+        let within = Duration::from_secs(self.settings.config.limits.unauthenticated_seconds.into());
+        match self.c2s.tls.accept(stream, self.to.as_deref(), false, within).await {
+            Ok(accepted) => {
+                self.socket = Arc::new(Socket::tls(accepted.socket, accepted.connection));
+                self.is_encrypted = true;
+                self.negotiation.tls_established(accepted.info);
+                Progress::Going
+            }
+            Err(error) => {
+                tracing::debug!(peer = %self.peer, %error, "the TLS handshake failed");
+                Progress::Over
+            }
+        }
+    }
+
+    fn peer(&self) -> ClientConnection {
+        ClientConnection {
+            address: self.peer,
+            encrypted: self.is_encrypted,
+            local_origin: self.local_origin,
+            mechanism: self.login.mechanism.map_or("", |m| m.name()),
+        }
+    }
+
+    async fn bind(&mut self, jid: Jid, by_server: bool) {
+        let (router, config) = (self.c2s.router.clone(), self.settings.config.clone());
+        let marked = self.login.revocable.as_ref().and_then(|mark| {
+            jid.with_resource(&format!("{}/{mark}", jid.resource()?))
+                .or_else(|_| jid.with_resource(mark))
+                .ok()
+        });
+        let by_server = by_server || marked.is_some();
+        match bind(router, config, marked.unwrap_or(jid), by_server, self.peer()).await {
+            Ok(bound) if Box::pin(self.is_revoked(&bound.session.jid, bound.session.account)).await => self
+                .negotiation
+                .bind_refused(&StanzaError::not_allowed().with_text("this device's token holds no more")),
+            Ok(bound) => {
+                self.negotiation.bound(&bound.session.jid);
+                self.outcome = Some(Outcome::Bound(bound));
+            }
+            Err(error) => {
+                self.c2s.router.metrics.stanza_error(error.condition);
+                self.negotiation.bind_refused(&error);
+            }
+        }
+    }
+
+    async fn resume(&mut self, account: &BareJid, resume: Resume) {
+        match resume::find(&self.c2s, &self.settings, account, &resume, self.peer()).await {
+            Ok(session) => {
+                self.negotiation.resumed();
+                self.outcome = Some(Outcome::Resumed { session, previd: Some(resume.previd), h: resume.h });
+            }
+            Err(h) => self.negotiation.resume_failed(Condition::ItemNotFound, h),
+        }
+    }
+
+    /// Starts the session's task and its reader; this task is over then, and its state freed.
+    fn established(&mut self, established: Established) {
+        let Some(outcome) = self.outcome.take() else { return };
+        self.handed_over = true;
+        let generation = resume::next_generation();
+        let session = match outcome {
+            Outcome::Bound(bound) => {
+                let session = bound.for_its_task();
+                let connection = Connection { socket: self.socket.clone(), generation };
+                let settings = self.settings.task.clone();
+                let task = Task::new(self.c2s.clone(), session.clone(), settings, connection);
+                tokio::spawn(Box::new(task).run());
+                session
+            }
+            Outcome::Resumed { session, previd, h } => {
+                session.client.lock().address = self.peer;
+                resume::attach(&session, self.socket.clone(), generation, previd, h);
+                session
+            }
+        };
+        tracing::info!(
+            jid = %session.jid,
+            peer = %self.peer,
+            mechanism = established.mechanism.name(),
+            encrypted = self.is_encrypted,
+            resumed = established.resumed,
+            "session connected"
+        );
+        session.heard(self.c2s.router.now());
+        let reader = Reader {
+            router: self.c2s.router.clone(),
+            stop: session.control.begin_reader(generation),
+            session,
+            socket: self.socket.clone(),
+            scanner: std::mem::replace(&mut self.scanner, Scanner::new(self.settings.limits)),
+            settings: self.settings.reader.clone(),
+            generation,
+            lang: established.lang.as_deref().map(Arc::from),
+            handled: 0,
+            bucket: Bucket::new(self.settings.reader.rate),
+            _permit: self.permit.take(),
+        };
+        tokio::spawn(Box::new(reader).run());
+    }
+}

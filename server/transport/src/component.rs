@@ -1,0 +1,285 @@
+//! Connections of components (XEP-0114, docs/configure/components.md). Each is a route of its own, and all of one name share an
+//! account, so that one takes over what another left unconfirmed.
+
+use std::convert::Infallible;
+use std::sync::Arc;
+use std::time::Duration;
+
+use cluster::{Presence, SessionId};
+use meerkat_base::random::random_id;
+use meerkat_config::{Component, Config, Several};
+use meerkat_net::socket::Socket;
+use meerkat_net::xml_stream::{NEGOTIATION, SENDING_TIMEOUT, StreamEnd, XmlStream, watch_connection};
+use meerkat_router::federation::destination::{component_account, instance_address};
+use meerkat_router::federation::{Route, RouteEvent, Signal, WIRE_VERSION, component_away};
+use meerkat_router::{Router, forwarded};
+use meerkat_storage::StoreError;
+use meerkat_telemetry::federation::StreamKind;
+use tokio::sync::oneshot;
+use tokio::time::{Instant, sleep, timeout};
+use xmpp_core::s2s::Pair;
+use xmpp_core::{Frame, Jid, Malformed, StanzaError, StreamCondition, StreamError, component, ns};
+
+use crate::admission::Admission;
+use crate::exchange::sender::{Attachment, Detached};
+use crate::exchange::{Control, Exchange};
+use crate::listener::Arrival;
+
+/// A connection looks so often at the others of its name, and at the configuration.
+const LOOK_EVERY: Duration = Duration::from_millis(250);
+/// By then every node knows of a new connection.
+const KNOWN: Duration = Duration::from_secs(2);
+const EXPIRE_EVERY: Duration = Duration::from_secs(1);
+
+pub struct Components {
+    router: Arc<Router>,
+    pub admission: Admission,
+}
+
+impl Components {
+    pub fn new(router: Arc<Router>) -> Arc<Components> {
+        Arc::new(Components { admission: Admission::new(&router.routes.config.load()), router })
+    }
+
+    pub async fn serve(self: Arc<Self>, arrival: Arrival) {
+        let Some((stream, address, _permit)) = arrival.admit(&self.admission, &self.router.metrics).await
+        else {
+            return;
+        };
+        watch_connection(&stream, SENDING_TIMEOUT);
+        let mut xml = XmlStream::new(Socket::Plain(stream), ns::COMPONENT);
+        let id = random_id();
+        let shaken = timeout(NEGOTIATION, self.shake_hands(&mut xml, &id, address.ip())).await;
+        let claimed = match shaken.unwrap_or_else(|_| Err(StreamEnd::unauthenticated())) {
+            Ok(component) => self.claim(&component).await.map(|route| (component, route)),
+            Err(end) => Err(end),
+        };
+        match claimed {
+            Ok((component, route)) => {
+                tracing::info!(name = %component.name, %address, "a component is connected");
+                Box::pin(self.exchange(xml, &component, &route)).await;
+            }
+            Err(end) => {
+                if let Some(error) = end.sent() {
+                    tracing::info!(%address, "a component is refused: {error}");
+                    self.router.metrics.stream_error(error);
+                }
+                if !xml.scanner.header_seen() {
+                    component::write_header(None, &id, &mut xml.out);
+                }
+                xml.write_end(end.sent());
+                xml.disconnect().await;
+            }
+        }
+    }
+
+    /// Section 3.
+    async fn shake_hands(
+        &self,
+        xml: &mut XmlStream,
+        id: &str,
+        address: std::net::IpAddr,
+    ) -> Result<Component, StreamEnd> {
+        let Frame::Header(header) = xml.negotiate().await? else { return Err(StreamEnd::Received(None)) };
+        let name = header.to.and_then(|to| Jid::parse(&to).ok());
+        let name = name.as_ref().map_or("", Jid::as_str);
+        let known =
+            self.config().component(name).filter(|component| component.name.as_str() == name).cloned();
+        component::write_header(known.as_ref().map(|_| name), id, &mut xml.out);
+        let known = known.ok_or_else(|| {
+            StreamEnd::fault(StreamCondition::HostUnknown, format!("there is no component '{name}'"))
+        })?;
+        let handshake = xml.negotiate().await?;
+        let account = known.name.jid().bare();
+        if let Err(bound) = self.admission.may_log_in(address, &account).await {
+            self.router.metrics.refused(bound);
+            return Err(StreamEnd::fault(StreamCondition::PolicyViolation, "too many wrong secrets"));
+        }
+        if !matches!(&handshake, Frame::Element(element) if component::is_handshake(element, id, known.secret.reveal()))
+        {
+            self.admission.failed_login(address, Some(&account)).await;
+            return Err(StreamEnd::fault(
+                StreamCondition::NotAuthorized,
+                format!("that is not the secret of {name}"),
+            ));
+        }
+        self.admission.logged_in(address, &account).await;
+        Ok(known)
+    }
+
+    async fn claim(&self, component: &Component) -> Result<Arc<Route>, StreamEnd> {
+        let router = &self.router;
+        let not_now = |why: &'static str| StreamEnd::fault(StreamCondition::ResourceConstraint, why);
+        if router.cluster.version() < WIRE_VERSION {
+            return Err(not_now("this server is being upgraded"));
+        }
+        let session = router.cluster.next_session();
+        let address = instance_address(&component.name, router.now(), session);
+        let route = address.and_then(|address| router.routes.add_instance(address, session));
+        let route = route.ok_or(StreamError::new(StreamCondition::SystemShutdown))?;
+        // Before anything else can be put into it, so that a component knows its rights first.
+        router
+            .modules()
+            .remote
+            .iter()
+            .for_each(|(_, hook)| hook.on_component(component, &route.address, router));
+        if router.cluster.claim(&route.address, session, Presence::Willing).await != Ok(true) {
+            route.queue(|queue| queue.remove_live(|_| true));
+            router.end_route(&route).await;
+            return Err(not_now("this server's cluster has no majority"));
+        }
+        Ok(route)
+    }
+
+    async fn exchange(&self, mut xml: XmlStream, component: &Component, route: &Arc<Route>) {
+        let (router, config) = (&self.router, self.config());
+        xml.out.extend_from_slice(component::ACCEPTED);
+        xml.allow_stanzas(&config);
+        let host =
+            config.hosts_of(component).iter().chain(&config.general.hosts).next().unwrap_or(&component.name);
+        let host = host.jid();
+        let pair = Pair { ours: host.clone(), theirs: component.name.jid() };
+        let (detached, ended) = oneshot::channel();
+        let mut exchange =
+            Exchange::new(router.clone(), xml, StreamKind::Component, Some(route.address.clone()));
+        exchange.attach(Attachment { route: route.clone(), pair, one_by_one: 0, detached });
+        router.announce_route(route, RouteEvent::Opened);
+        let control = exchange.control.clone();
+        let Err(end) = tokio::select! {
+            biased;
+            never = self.tend(component, route, &control) => Ok(never),
+            ended = self.read(component, &host, &mut exchange) => ended,
+        };
+        let end = exchange.finish(end).await;
+        tracing::info!(name = %component.name, "a component is gone: {end}");
+        if let Ok(Detached { mut unconfirmed, has_answered, .. }) = ended.await {
+            // One that knows no pings and says goodbye has had what was written.
+            if !has_answered && end == StreamEnd::Received(None) {
+                unconfirmed.drain(..).for_each(|delivery| router.confirm(route, &delivery));
+            }
+            router.detach_route(route, unconfirmed, &component_away()).await;
+        }
+        // The other connections read these from the store, each its own.
+        route.queue(|queue| queue.remove_live(|delivery| delivery.saved.is_some()));
+        tokio::join!(router.end_route(route), exchange.xml.disconnect());
+    }
+
+    /// `host` is the sender of errors for stanzas that have no valid recipient.
+    async fn read(
+        &self,
+        component: &Component,
+        host: &Jid,
+        exchange: &mut Exchange,
+    ) -> Result<Infallible, StreamEnd> {
+        let name = component.name.jid();
+        let unknown =
+            || StreamEnd::fault(StreamCondition::UnsupportedStanzaType, "expected a message, presence or IQ");
+        let forged =
+            || StreamEnd::fault(StreamCondition::InvalidFrom, format!("'from' is no address of {name}"));
+        loop {
+            let (mut stanza, refusal) = match exchange.next(Instant::now() + NEGOTIATION).await? {
+                Some(Frame::Stanza(stanza)) => (stanza, None),
+                Some(Frame::Element(element)) => (forwarded::as_stanza(&element).ok_or_else(unknown)?, None),
+                // A gateway makes addresses of foreign names: the error goes to the gateway itself.
+                Some(Frame::Malformed(Malformed { stanza, condition, fault })) => {
+                    (stanza, Some((condition, fault)))
+                }
+                _ => continue,
+            };
+            let from = stanza.from.get_or_insert_with(|| name.clone()).domain();
+            if from != name.as_str() && !self.is_below(component, from) {
+                return Err(forged());
+            }
+            if refusal.is_none() && stanza.to.is_some() {
+                exchange.submit(stanza, None);
+                continue;
+            }
+            // XEP-0114 section 3: every stanza has both addresses.
+            stanza.to.get_or_insert_with(|| host.clone());
+            match refusal {
+                Some((condition, fault)) => {
+                    exchange.refuse_malformed(&Malformed { stanza, condition, fault })
+                }
+                None => exchange.refuse(&stanza, &StanzaError::bad_request().with_text("'to' is missing")),
+            }
+        }
+    }
+
+    fn is_below(&self, component: &Component, domain: &str) -> bool {
+        self.router.is_component(domain)
+            && self.config().component(domain).is_some_and(|owner| owner.name == component.name)
+    }
+
+    /// Reads the store for the route, and closes the stream when its time has come.
+    async fn tend(&self, component: &Component, route: &Route, control: &Control) -> Infallible {
+        let instances = || -> Vec<SessionId> {
+            self.router.cluster.find(&route.address.bare()).iter().map(|entry| entry.session).collect()
+        };
+        let (mut known, mut is_flowing) = (instances(), true);
+        // The first connection reads what waits: now, and once more for the nodes that saw none.
+        let mut looks =
+            if known.first() == Some(&route.session) { vec![KNOWN, Duration::ZERO] } else { Vec::new() };
+        loop {
+            let before = std::mem::replace(&mut known, instances());
+            if looks.pop_if(|after| route.since.elapsed() >= *after).is_some()
+                || before.iter().any(|other| !known.contains(other))
+            {
+                route.signal(Signal::Recheck);
+            }
+            let is_replaced = known.contains(&route.session) && known.last() != Some(&route.session);
+            let end = match self.config().component(&component.name).filter(|now| now.name == component.name)
+            {
+                None => Some((StreamCondition::HostGone, "the component was removed from the configuration")),
+                Some(now) if now.secret != component.secret => {
+                    Some((StreamCondition::NotAuthorized, "the component's secret was changed"))
+                }
+                Some(now) if now.several == Several::Replace && is_replaced => {
+                    Some((StreamCondition::Conflict, "replaced by a new connection of the component"))
+                }
+                Some(_) => route
+                    .has_signal(Signal::End)
+                    .then_some((StreamCondition::SystemShutdown, "the server is shutting down")),
+            };
+            if let Some((condition, text)) = end.filter(|_| !control.is_closing()) {
+                control.close(Some(StreamError::new(condition).with_text(text)));
+            }
+            self.router.fill_route(route).await;
+            if is_flowing == route.queue(|queue| queue.is_crowded()) {
+                is_flowing = !is_flowing;
+                self.router.set_flowing(route, is_flowing);
+            }
+            if !route.queue(|queue| queue.wants_page()) {
+                let _ = timeout(LOOK_EVERY, route.changed.notified()).await;
+            }
+        }
+    }
+
+    /// Bounces the messages that have waited long enough for a component that is away, for as long as it is polled.
+    pub async fn expire(self: Arc<Self>) {
+        loop {
+            sleep(EXPIRE_EVERY).await;
+            for component in &self.config().component {
+                if let Err(error) = self.expire_for(component).await {
+                    tracing::debug!(name = %component.name, %error, "what waits could not be read");
+                }
+            }
+        }
+    }
+
+    async fn expire_for(&self, component: &Component) -> Result<(), StoreError> {
+        let (router, cluster) = (&self.router, &self.router.cluster);
+        let is_due = |account: &_| {
+            cluster.find(account).is_empty()
+                && cluster.owner_node(account) == router.node()
+                && cluster.hears_leader()
+        };
+        let Some(account) = component_account(&component.name).filter(is_due) else { return Ok(()) };
+        let Some(account) = router.accounts.find(&account).get().await? else { return Ok(()) };
+        let until = router.now().saturating_sub(u64::from(component.wait_seconds) * 1000);
+        router.expire(account.number, until, &component_away()).await.map(drop)
+    }
+
+    fn config(&self) -> Arc<Config> {
+        self.router.routes.config.load_full()
+    }
+}

@@ -1,0 +1,414 @@
+//! An established stream of a server or a component, in both directions and in one task.
+//!
+//! Its owner asks for one frame after the other and checks each. Meanwhile the exchange writes what the routes have,
+//! acknowledges (XEP-0198), and reads no faster than the router and the bucket allow.
+
+pub mod sender;
+
+use std::collections::VecDeque;
+use std::pin::Pin;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+
+use meerkat_base::rate_limit::token_bucket::Bucket;
+use meerkat_net::socket::Socket;
+use meerkat_net::socket::buffers::READ_BYTES;
+use meerkat_net::xml_stream::{SENDING_TIMEOUT, StreamEnd, XmlStream, watch_connection};
+use meerkat_router::Router;
+use meerkat_router::federation::{RecentMessages, RemoteInbound};
+use meerkat_telemetry::federation::StreamKind;
+use parking_lot::Mutex;
+use tokio::sync::Notify;
+use tokio::time::{Instant, Sleep, timeout};
+use xmpp_core::{
+    Condition, Element, Frame, Jid, Malformed, Stanza, StanzaError, StreamCondition, StreamError, ns, sm,
+};
+
+use sender::{Attachment, Confirm, Sender, WRITE_BYTES, is_presence};
+
+const TICK: Duration = Duration::from_secs(1);
+/// One stanza may take so many ticks to come, of those in which the stream is read.
+const STANZA_TICKS: u32 = 60;
+/// A stream that closes sends for so long, then waits as long for confirmations, and then for the other end's close.
+const CLOSING: Duration = Duration::from_millis(1_500);
+/// Stanzas that the router has may take so long at a stream's end.
+const SETTLING: Duration = Duration::from_secs(10);
+/// So many `<r/>` are answered one by one; more are answered together.
+const ACKS_DUE: usize = 1_024;
+/// A peer that leaves so much unread is read no further.
+const UNSENT_BYTES: usize = 1 << 20;
+
+/// Other tasks' handle on an exchange.
+#[derive(Default)]
+pub struct Control {
+    wake: Arc<Notify>,
+    is_called: AtomicBool,
+    close: Mutex<Option<StreamEnd>>,
+}
+
+pub struct Exchange {
+    pub xml: XmlStream,
+    pub sender: Sender,
+    pub control: Arc<Control>,
+    pub inbound: Arc<RemoteInbound>,
+    /// Shared by the streams of one domain.
+    pub bucket: Option<Arc<Mutex<Bucket>>>,
+    /// The last tick before which a stanza came or went.
+    pub last_stanza: Instant,
+    router: Arc<Router>,
+    kind: StreamKind,
+    /// `h` is the number of handled stanzas less this.
+    counts_from: Option<u32>,
+    /// For each `<r/>` without an answer, the number of stanzas before it.
+    acks_due: VecDeque<u32>,
+    paused_until: Option<Instant>,
+    next_tick: Option<Instant>,
+    timer: Pin<Box<Sleep>>,
+    had_stanza: bool,
+    stanza_ticks: u32,
+    closing: Option<Box<Closing>>,
+}
+
+struct Closing {
+    end: StreamEnd,
+    since: Instant,
+    /// `</stream:stream>` is written.
+    is_said: bool,
+}
+
+impl Control {
+    /// Has [`Exchange::next`] return to its owner.
+    pub fn call(&self) {
+        self.is_called.store(true, Ordering::Release);
+        self.wake.notify_one();
+    }
+
+    /// Closes the stream in good order, once what was sent is confirmed.
+    pub fn close(&self, error: Option<StreamError>) {
+        self.end(StreamEnd::Closed(error));
+    }
+
+    pub fn end(&self, end: StreamEnd) {
+        self.close.lock().get_or_insert(end);
+        self.call();
+    }
+
+    pub fn is_closing(&self) -> bool {
+        self.close.lock().is_some()
+    }
+}
+
+impl Exchange {
+    pub fn new(router: Arc<Router>, xml: XmlStream, kind: StreamKind, instance: Option<Jid>) -> Exchange {
+        router.metrics.remote.streams.of(kind).add(1);
+        let control = Arc::new(Control::default());
+        Exchange {
+            xml,
+            sender: Sender::default(),
+            inbound: RemoteInbound::new(control.wake.clone(), instance),
+            control,
+            bucket: None,
+            last_stanza: Instant::now(),
+            router,
+            kind,
+            counts_from: None,
+            acks_due: VecDeque::new(),
+            paused_until: None,
+            next_tick: None,
+            timer: Box::pin(tokio::time::sleep(TICK)),
+            had_stanza: false,
+            stanza_ticks: 0,
+            closing: None,
+        }
+    }
+
+    pub fn attach(&mut self, attachment: Attachment) {
+        if let Socket::Plain(stream) | Socket::Tls(stream, _) = &self.xml.socket {
+            watch_connection(stream, SENDING_TIMEOUT);
+        }
+        attachment.route.attach(self.control.wake.clone());
+        self.sender.attach(attachment);
+    }
+
+    /// Routes a stanza whose addresses are right for this stream.
+    pub fn submit(&mut self, stanza: Stanza, recent: Option<&Arc<RecentMessages>>) {
+        self.had_stanza = true;
+        self.sender.had_presence |= is_presence(&stanza);
+        self.router.metrics.remote.received.of(self.kind).add(1);
+        self.inbound.submit(&self.router, stanza, recent);
+    }
+
+    /// Answers a stanza that cannot be routed. The stream goes on, for it carries those of others too.
+    pub fn refuse(&mut self, stanza: &Stanza, error: &StanzaError) {
+        self.answer_with_error(stanza.error_reply(error), error.condition);
+    }
+
+    /// As `refuse`, with a text that names the fault.
+    pub fn refuse_malformed(&mut self, malformed: &Malformed) {
+        self.answer_with_error(malformed.error_reply(), malformed.condition);
+    }
+
+    fn answer_with_error(&mut self, reply: Option<Stanza>, condition: Condition) {
+        let Some(reply) = reply else { return self.discard() };
+        self.inbound.skip();
+        self.router.metrics.stanza_error(condition);
+        self.router.answer_remote(self.inbound.instance.as_ref(), reply);
+    }
+
+    /// Drops and counts a stanza that can be neither routed nor answered.
+    pub fn discard(&mut self) {
+        self.inbound.skip();
+        self.router.metrics.remote.dropped.of(self.kind).add(1);
+    }
+
+    /// Asks for stream management.
+    pub fn enable(&mut self) {
+        Element::new("enable", ns::SM).write(ns::SERVER, &mut self.xml.out);
+        self.sender.begin_enabling();
+    }
+
+    /// Both ends count from here on, this one from `h`.
+    pub fn set_managed(&mut self, h: u32) {
+        self.counts_from = Some(self.inbound.received().wrapping_sub(h));
+        self.inbound.set_managed();
+        self.sender.set_managed(true);
+    }
+
+    pub fn h(&self) -> Option<u32> {
+        self.counts_from.map(|from| self.inbound.handled().wrapping_sub(from))
+    }
+
+    pub fn is_idle(&self) -> bool {
+        self.sender.is_idle() && !self.had_stanza
+    }
+
+    /// The next frame that is its owner's. `None`: the owner was called, a tick has passed, or `until` has.
+    pub async fn next(&mut self, until: Instant) -> Result<Option<Frame>, StreamEnd> {
+        loop {
+            // Asked once a round: the scanner is fed only when it has no frame left, or its memory would have no bound.
+            let may_read = self.may_read();
+            if may_read && let Some(frame) = self.xml.scanner.next()? {
+                self.stanza_ticks = 0;
+                match self.handle_frame(frame)? {
+                    Some(frame) => return Ok(Some(frame)),
+                    None => continue,
+                }
+            }
+            let now = Instant::now();
+            if self.control.is_called.swap(false, Ordering::Acquire) {
+                return self.begin_closing().map(|()| None);
+            }
+            if self.next_tick.take_if(|tick| *tick <= now).is_some() {
+                return self.tick().map(|()| None);
+            }
+            if self.closing.is_some() {
+                Box::pin(self.go_on_closing()).await?;
+            }
+            let has_more = self.write()?;
+            self.paused_until.take_if(|until| *until <= now);
+            let read = if may_read && self.paused_until.is_none() { self.read()? } else { 0 };
+            let is_quiet = self.is_idle()
+                && self.xml.scanner.is_idle()
+                && self.xml.out.capacity() == 0
+                && !self.inbound.is_abandoned();
+            if !is_quiet || !may_read || self.closing.is_some() || until <= now {
+                self.next_tick.get_or_insert(now + TICK);
+            }
+            if has_more || read > READ_BYTES / 2 {
+                // A flood leaves the thread to others after each buffer.
+                tokio::task::yield_now().await;
+            } else if read > 0 {
+                tokio::task::coop::consume_budget().await;
+            } else if may_read || !self.may_read() {
+                self.wait(self.next_tick.unwrap_or(until), may_read).await?;
+            }
+        }
+    }
+
+    fn may_read(&self) -> bool {
+        self.inbound.has_room() && self.xml.out.len() < UNSENT_BYTES
+    }
+
+    async fn wait(&mut self, until: Instant, may_read: bool) -> Result<(), StreamEnd> {
+        let until = self.paused_until.map_or(until, |paused| paused.min(until));
+        if self.timer.deadline() != until {
+            self.timer.as_mut().reset(until);
+        }
+        let socket = &self.xml.socket;
+        tokio::select! {
+            biased;
+            () = self.control.wake.notified() => {}
+            ready = socket.readable(), if may_read && self.paused_until.is_none() => ready?,
+            ready = socket.writable(), if self.xml.is_blocked => ready?,
+            () = self.sender.ping_answered(&self.router) => {}
+            () = self.timer.as_mut() => {}
+        }
+        Ok(())
+    }
+
+    /// Gives the frame back unless it belongs to the stream itself.
+    fn handle_frame(&mut self, frame: Frame) -> Result<Option<Frame>, StreamEnd> {
+        let element = match &frame {
+            Frame::Element(element) => element,
+            Frame::Close => return Err(StreamEnd::Received(None)),
+            Frame::Header(_) => {
+                return Err(StreamEnd::fault(StreamCondition::NotWellFormed, "a second header"));
+            }
+            // It can no longer be acknowledged, so that its sender keeps it.
+            _ if self.counts_from.is_some() && self.has_closed() => return Ok(None),
+            _ => return Ok(Some(frame)),
+        };
+        match (element.ns(), element.name(), self.sender.confirm) {
+            (ns::STREAM, "error", _) => return Err(StreamEnd::Received(StreamError::from_element(element))),
+            (ns::SM, "enabled", Confirm::Enabling { .. }) => self.set_managed(0),
+            (ns::SM, "failed", Confirm::Enabling { .. }) => self.sender.set_managed(false),
+            (ns::SM, "r", Confirm::Managed { .. }) => {
+                self.acks_due.truncate(ACKS_DUE);
+                self.acks_due.push_back(self.inbound.received());
+            }
+            (ns::SM, "a", Confirm::Managed { .. }) => {
+                let h = sm::parse_a(element).ok_or(StreamError::new(StreamCondition::BadFormat))?;
+                self.sender.handle_ack(h, &self.router)?;
+            }
+            _ if self.has_closed() => {}
+            _ => return Ok(Some(frame)),
+        }
+        Ok(None)
+    }
+
+    /// True: more may be written at once.
+    fn write(&mut self) -> Result<bool, StreamEnd> {
+        self.sender.poll_ping(&self.router);
+        self.xml.try_flush()?;
+        if self.xml.is_blocked || self.has_closed() {
+            return Ok(false);
+        }
+        while self.acks_due.front().is_some_and(|due| self.inbound.handled().wrapping_sub(*due) < 1 << 31) {
+            self.acks_due.pop_front();
+            self.write_ack();
+        }
+        if self.closing.as_ref().is_none_or(|closing| closing.since.elapsed() < CLOSING) {
+            let stanzas = self.sender.write_stanzas(&self.router, &mut self.xml.out);
+            self.router.metrics.remote.sent.of(self.kind).add(stanzas);
+            self.had_stanza |= stanzas > 0;
+        }
+        self.sender.write_request(&self.router, &mut self.xml.out);
+        let is_full = self.xml.out.len() >= WRITE_BYTES;
+        self.xml.try_flush()?;
+        Ok(is_full && !self.xml.is_blocked)
+    }
+
+    fn write_ack(&mut self) {
+        if let Some(h) = self.h() {
+            sm::write_a(h, &mut self.xml.out);
+        }
+    }
+
+    /// Gives the number of bytes.
+    fn read(&mut self) -> Result<usize, StreamEnd> {
+        let bytes = self.xml.try_read()?;
+        self.paused_until =
+            self.bucket.as_ref().filter(|_| bytes > 0).and_then(|bucket| bucket.lock().take(bytes));
+        if self.paused_until.is_some() {
+            self.router.metrics.slowed_down();
+        }
+        Ok(bytes)
+    }
+
+    fn tick(&mut self) -> Result<(), StreamEnd> {
+        if self.inbound.is_abandoned() {
+            return Err(StreamEnd::fault(
+                StreamCondition::InternalServerError,
+                "the outcome of a stanza is unknown",
+            ));
+        }
+        let is_reading = self.may_read() && self.paused_until.is_none();
+        self.sender.tick(&self.router, self.xml.is_blocked, is_reading)?;
+        match std::mem::take(&mut self.had_stanza) {
+            true => self.last_stanza = Instant::now(),
+            false => self.xml.out.shrink_to_fit(),
+        }
+        self.stanza_ticks =
+            if self.xml.scanner.is_idle() { 0 } else { self.stanza_ticks + u32::from(is_reading) };
+        if self.stanza_ticks > STANZA_TICKS {
+            return Err(StreamEnd::fault(
+                StreamCondition::ConnectionTimeout,
+                "a stanza takes more than a minute",
+            ));
+        }
+        if self.inbound.retry(&self.router) && !self.has_closed() {
+            // The other end learns that the stream lives; and if it has given up, the write fails.
+            self.write_ack();
+            self.had_stanza = true;
+        }
+        Ok(())
+    }
+
+    fn begin_closing(&mut self) -> Result<(), StreamEnd> {
+        match self.control.close.lock().clone() {
+            Some(end @ StreamEnd::Closed(_)) => {
+                self.closing
+                    .get_or_insert_with(|| Box::new(Closing { end, since: Instant::now(), is_said: false }));
+                Ok(())
+            }
+            Some(end) => Err(end),
+            None => Ok(()),
+        }
+    }
+
+    fn has_closed(&self) -> bool {
+        self.closing.as_ref().is_some_and(|closing| closing.is_said)
+    }
+
+    /// RFC 6120 section 4.4: stanzas that the other end has sent before it read the close still count.
+    async fn go_on_closing(&mut self) -> Result<(), StreamEnd> {
+        let Some(closing) = &self.closing else { return Ok(()) };
+        let (end, passed) = (closing.end.clone(), closing.since.elapsed());
+        if closing.is_said {
+            return if passed < CLOSING { Ok(()) } else { Err(end) };
+        }
+        self.sender.poll_ping(&self.router);
+        let has_sent = passed >= CLOSING || !self.sender.has_queued();
+        if (has_sent && self.sender.is_confirmed()) || passed >= 2 * CLOSING {
+            self.write_end(&end).await;
+            self.closing = Some(Box::new(Closing { end, since: Instant::now(), is_said: true }));
+        }
+        Ok(())
+    }
+
+    async fn settle(&self) {
+        let settled = async {
+            while !self.inbound.is_settled() {
+                self.control.wake.notified().await;
+            }
+        };
+        let _ = timeout(SETTLING, settled).await;
+    }
+
+    async fn write_end(&mut self, end: &StreamEnd) {
+        self.settle().await;
+        self.write_ack();
+        end.sent().into_iter().for_each(|error| self.router.metrics.stream_error(error));
+        self.xml.write_end(end.sent());
+    }
+
+    /// Says the last words and hands the routes back. Gives the end that counts: that of whoever closed first.
+    pub async fn finish(&mut self, end: StreamEnd) -> StreamEnd {
+        self.control.end(end.clone());
+        let end = match self.closing.take().filter(|closing| closing.is_said) {
+            Some(closing) => {
+                self.settle().await;
+                closing.end
+            }
+            None => {
+                self.write_end(&end).await;
+                end
+            }
+        };
+        let _ = self.xml.try_flush();
+        self.sender.finish(&end, &self.router).await;
+        self.router.metrics.remote.streams.of(self.kind).add(-1);
+        end
+    }
+}

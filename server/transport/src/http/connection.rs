@@ -1,0 +1,131 @@
+//! A connection on which nothing moves for too long is at its end.
+//!
+//! Between two requests that is longer than what balancers and proxies keep a connection for: one that we close while
+//! they send the next request on it is a 502 to their client.
+
+use std::io;
+use std::pin::Pin;
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
+use std::sync::atomic::Ordering::Relaxed;
+use std::task::{Context, Poll, ready};
+use std::time::Duration;
+
+use hyper::service::Service;
+use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
+use tokio::time::{Instant, Sleep, sleep_until};
+
+/// A request's line and headers have so long, from their first byte on; the first of a connection from its beginning.
+const HEAD: Duration = Duration::from_secs(30);
+
+pub struct Bounded<S> {
+    stream: S,
+    silence: Duration,
+    /// When something last did.
+    moved: Instant,
+    /// When a head that has begun must be there.
+    head: Option<Instant>,
+    end: Pin<Box<Sleep>>,
+    is_asked: Arc<AtomicBool>,
+}
+
+/// Answers requests, and says so to their connection.
+pub struct Answering<A> {
+    inner: A,
+    is_asked: Arc<AtomicBool>,
+}
+
+impl<S> Bounded<S> {
+    /// `silence`: how long nothing may move.
+    pub fn new<A>(stream: S, silence: Duration, inner: A) -> (Bounded<S>, Answering<A>) {
+        let (is_asked, moved) = (Arc::<AtomicBool>::default(), Instant::now());
+        let head = moved + HEAD;
+        let answering = Answering { inner, is_asked: is_asked.clone() };
+        let end = Box::pin(sleep_until(head));
+        (Bounded { stream, silence, moved, head: Some(head), end, is_asked }, answering)
+    }
+
+    pub fn into_inner(self) -> S {
+        self.stream
+    }
+
+    fn wait_on(&mut self) {
+        let silence = self.moved + self.silence;
+        self.end.as_mut().reset(self.head.map_or(silence, |head| head.min(silence)));
+    }
+
+    /// What the socket said, or that it said nothing for too long.
+    fn or_idle<T>(&mut self, cx: &mut Context<'_>, outcome: Poll<io::Result<T>>) -> Poll<io::Result<T>> {
+        if outcome.is_ready() {
+            self.moved = Instant::now();
+            self.wait_on();
+            return outcome;
+        }
+        ready!(self.end.as_mut().poll(cx));
+        // The head is there, and its answer takes time.
+        if self.is_asked.load(Relaxed) && self.head.take().is_some() {
+            self.wait_on();
+            ready!(self.end.as_mut().poll(cx));
+        }
+        Poll::Ready(Err(io::ErrorKind::TimedOut.into()))
+    }
+}
+
+impl<S: AsyncRead + Unpin> AsyncRead for Bounded<S> {
+    fn poll_read(
+        mut self: Pin<&mut Self>,
+        cx: &mut Context<'_>,
+        buf: &mut ReadBuf<'_>,
+    ) -> Poll<io::Result<()>> {
+        let outcome = Pin::new(&mut self.stream).poll_read(cx, buf);
+        if outcome.is_ready() {
+            match self.is_asked.load(Relaxed) {
+                true => self.head = None,
+                false => _ = self.head.get_or_insert_with(|| Instant::now() + HEAD),
+            }
+        }
+        self.or_idle(cx, outcome)
+    }
+}
+
+impl<S: AsyncWrite + Unpin> AsyncWrite for Bounded<S> {
+    fn poll_write(mut self: Pin<&mut Self>, cx: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
+        let outcome = Pin::new(&mut self.stream).poll_write(cx, bytes);
+        // An answer: the next head has not begun.
+        if outcome.is_ready() {
+            self.head = None;
+        }
+        self.or_idle(cx, outcome)
+    }
+
+    fn poll_flush(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
+        // That there is nothing to be flushed is no move.
+        match Pin::new(&mut self.stream).poll_flush(cx) {
+            Poll::Ready(flushed) => Poll::Ready(flushed),
+            Poll::Pending => self.or_idle(cx, Poll::Pending),
+        }
+    }
+
+    fn poll_shutdown(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
+        Pin::new(&mut self.stream).poll_shutdown(cx)
+    }
+}
+
+impl<R, A> Service<R> for Answering<A>
+where
+    A: Service<R, Future: Send + 'static>,
+{
+    type Response = A::Response;
+    type Error = A::Error;
+    type Future = Pin<Box<dyn Future<Output = Result<A::Response, A::Error>> + Send>>;
+
+    fn call(&self, request: R) -> Self::Future {
+        self.is_asked.store(true, Relaxed);
+        let (answer, is_asked) = (self.inner.call(request), self.is_asked.clone());
+        Box::pin(async move {
+            let answer = answer.await;
+            is_asked.store(false, Relaxed);
+            answer
+        })
+    }
+}

@@ -1,0 +1,12 @@
+//! Listeners and connections: clients (`c2s`), other servers (`s2s`), components, HTTP and SOCKS5.
+//!
+//! This crate turns bytes into stanzas for the router, and the router's stanzas into bytes. It does not depend on the modules.
+
+pub mod admission;
+pub mod c2s;
+pub mod component;
+mod exchange;
+pub mod http;
+pub mod listener;
+pub mod s2s;
+pub mod socks5;

@@ -1,0 +1,189 @@
+//! Listeners: accept, count, and read the PROXY header.
+
+use std::collections::VecDeque;
+use std::io;
+use std::net::{IpAddr, Ipv6Addr, SocketAddr};
+use std::sync::Arc;
+use std::time::Duration;
+
+use meerkat_base::rate_limit::window::RateLimit;
+use meerkat_config::{Limit, Network};
+use meerkat_net::proxy_protocol;
+use meerkat_telemetry::metrics::Metrics;
+use socket2::{Domain, Protocol, Socket as RawSocket, Type};
+use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::watch;
+use tokio::task::JoinHandle;
+
+use crate::admission::reserve::Reserve;
+use crate::admission::{Admission, Permit, Port};
+
+/// After an accept that failed for want of descriptors or memory, so that others can free some.
+const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
+const LOG_ERRORS_EVERY: Duration = Duration::from_secs(60);
+/// The byte that the telnet health check sends: Ctrl-D.
+const HEALTH_CHECK: u8 = 0x04;
+/// How many refused connections of one port may be waiting to send that byte, and for how long.
+const HEALTH_CHECKS: usize = 8;
+const HEALTH_CHECK_TIMEOUT: Duration = Duration::from_secs(3);
+
+/// A port as its connections see it.
+struct Accepting {
+    port: Port,
+    proxies: Vec<Network>,
+}
+
+pub struct Listener {
+    pub address: SocketAddr,
+    socket: TcpListener,
+    accepting: Arc<Accepting>,
+    reserve: Arc<Reserve>,
+    /// Refused connections that may be health checks, oldest first. `None`: this port answers none.
+    health_checks: Option<VecDeque<JoinHandle<()>>>,
+}
+
+/// A connection that was accepted, and is not counted yet.
+pub struct Arrival {
+    stream: TcpStream,
+    peer: SocketAddr,
+    accepting: Arc<Accepting>,
+}
+
+/// Binds a port. On "::" it is for IPv4 too.
+pub fn listen(ip: IpAddr, port: u16, backlog: u32) -> io::Result<TcpListener> {
+    let address = SocketAddr::new(ip, port);
+    let socket = match RawSocket::new(Domain::for_address(address), Type::STREAM, Some(Protocol::TCP)) {
+        // A machine without IPv6 serves all its addresses as well.
+        Err(_) if ip == IpAddr::V6(Ipv6Addr::UNSPECIFIED) => {
+            return listen(IpAddr::from([0, 0, 0, 0]), port, backlog);
+        }
+        socket => socket?,
+    };
+    if address.is_ipv6() && ip.is_unspecified() {
+        socket.set_only_v6(false)?;
+    }
+    socket.set_reuse_address(true)?;
+    socket.set_nonblocking(true)?;
+    socket.bind(&address.into())?;
+    socket.listen(backlog.try_into().unwrap_or(i32::MAX))?;
+    TcpListener::from_std(socket.into())
+}
+
+impl Listener {
+    pub fn bind(
+        address: SocketAddr,
+        backlog: u32,
+        connections: Limit,
+        proxies: &[Network],
+        reserve: Arc<Reserve>,
+    ) -> io::Result<Listener> {
+        let socket = listen(address.ip(), address.port(), backlog)?;
+        let accepting = Arc::new(Accepting { port: Port::new(connections), proxies: proxies.to_vec() });
+        Ok(Listener { address: socket.local_addr()?, socket, accepting, reserve, health_checks: None })
+    }
+
+    /// Answers the telnet health check even while other connections are refused for lack of descriptors.
+    pub fn with_health_checks(self) -> Listener {
+        Listener { health_checks: Some(VecDeque::new()), ..self }
+    }
+
+    /// Accepts until the server stops, and serves each connection in a task of its own.
+    pub async fn run<F>(
+        mut self,
+        mut stopping: watch::Receiver<bool>,
+        serve: impl Fn(Arrival) -> F + Send + Sync + 'static,
+    ) where
+        F: Future<Output = ()> + Send + 'static,
+    {
+        let (serve, port) = (Arc::new(serve), self.address.port());
+        let mut logged_errors = RateLimit::per(LOG_ERRORS_EVERY);
+        loop {
+            let accepted = tokio::select! {
+                accepted = self.socket.accept() => accepted,
+                _ = stopping.changed() => return,
+            };
+            let (stream, peer) = match accepted {
+                Ok(accepted) => accepted,
+                Err(error) => {
+                    if logged_errors.take(0u8, 1) {
+                        tracing::warn!(%error, port, "failed to accept a connection");
+                    }
+                    tokio::time::sleep(ACCEPT_PAUSE).await;
+                    continue;
+                }
+            };
+            // On a socket for both, IPv4 peers come as `::ffff:a.b.c.d`; limits and proxies name them a.b.c.d.
+            let peer = SocketAddr::new(peer.ip().to_canonical(), peer.port());
+            // Stanzas are small and answers are waited for.
+            let _ = stream.set_nodelay(true);
+            let arrival = Arrival { stream, peer, accepting: self.accepting.clone() };
+            // A refused socket is closed in this loop, so that a burst cannot use up the reserve.
+            if self.reserve.admits(&arrival.stream, port) {
+                tokio::spawn(serve(arrival));
+            } else if let Some(waiting) = &mut self.health_checks {
+                make_room(waiting).await;
+                let serve = serve.clone();
+                waiting.push_back(tokio::spawn(async move {
+                    let answer = async {
+                        if arrival.is_health_check().await {
+                            Box::pin(serve(arrival)).await;
+                        }
+                    };
+                    let _ = tokio::time::timeout(HEALTH_CHECK_TIMEOUT, answer).await;
+                }));
+            }
+        }
+    }
+}
+
+/// Closes the oldest connection if necessary, so that silent ones cannot lock out a health check.
+async fn make_room(waiting: &mut VecDeque<JoinHandle<()>>) {
+    waiting.retain(|task| !task.is_finished());
+    if waiting.len() >= HEALTH_CHECKS
+        && let Some(oldest) = waiting.pop_front()
+    {
+        oldest.abort();
+        let _ = oldest.await;
+    }
+}
+
+impl Arrival {
+    async fn is_health_check(&self) -> bool {
+        let mut first = [0];
+        self.stream.peek(&mut first).await.is_ok() && first == [HEALTH_CHECK]
+    }
+
+    /// Counts it before the PROXY header is waited for, and by its address once that is known. `None`: it is refused.
+    pub async fn admit(
+        self,
+        admission: &Admission,
+        metrics: &Metrics,
+    ) -> Option<(TcpStream, SocketAddr, Permit)> {
+        self.admit_behind(&[], admission, metrics).await
+    }
+
+    /// These proxies of HTTP bring many clients, and are not counted by their address.
+    pub async fn admit_behind(
+        self,
+        proxies: &[Network],
+        admission: &Admission,
+        metrics: &Metrics,
+    ) -> Option<(TcpStream, SocketAddr, Permit)> {
+        let Arrival { stream, peer, accepting } = self;
+        let refuse = |peer: SocketAddr, bound| {
+            metrics.refused(bound);
+            tracing::debug!(%peer, ?bound, "a connection was refused");
+        };
+        let place = admission.enter().and_then(|permit| permit.at(&accepting.port));
+        let place = place.map_err(|bound| refuse(peer, bound)).ok()?;
+        let received = proxy_protocol::receive(stream, peer, &accepting.proxies).await;
+        let (stream, peer) = received
+            .map_err(|error| tracing::debug!(%peer, %error, "no PROXY header where one was due"))
+            .ok()?;
+        if proxies.iter().any(|network| network.contains(peer.ip())) {
+            return Some((stream, peer, place));
+        }
+        let permit = admission.count_address(place, peer.ip()).map_err(|bound| refuse(peer, bound)).ok()?;
+        Some((stream, peer, permit))
+    }
+}

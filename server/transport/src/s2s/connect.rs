@@ -1,0 +1,283 @@
+//! Opens a stream to another server: one target after the other, TLS, its certificate, and this server's proof.
+
+use std::net::SocketAddr;
+use std::time::Duration;
+
+use meerkat_config::{Policy, S2sTls};
+use meerkat_net::socket::Socket;
+use meerkat_net::tls::{Distrust, PeerCertificate, ascii};
+use meerkat_net::xml_stream::{NEGOTIATION, SENDING_TIMEOUT, StreamEnd, XmlStream, watch_connection};
+use meerkat_telemetry::limit::Bound;
+use tokio::net::TcpStream;
+use tokio::time::{Instant, timeout};
+use xmpp_core::s2s::dialback::Verdict;
+use xmpp_core::s2s::outgoing::{Established, Outgoing, Purpose, Step};
+use xmpp_core::s2s::{Pair, Proof};
+use xmpp_core::{Condition, ns};
+
+use super::S2s;
+use super::failure::Failure;
+use super::resolve::Target;
+
+/// A target may take so long for TCP, and for its stream, while there is another one to try.
+const BEFORE_NEXT: (Duration, Duration) = (Duration::from_secs(3), Duration::from_secs(10));
+const LAST_TARGET: (Duration, Duration) = (Duration::from_secs(10), NEGOTIATION);
+/// A server that refused this one's certificate and took dialback is offered only that for so long.
+const DIALBACK_ONLY: Duration = Duration::from_secs(3_600);
+/// Less than the incoming stream may take, so that its server reads the reason.
+const VERIFICATION: Duration = Duration::from_secs(25);
+
+/// The ground on which the other end counts as its domain's server.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Ground {
+    Certificate,
+    /// Many servers have rooms at `conference.`, and no certificate for that name.
+    ParentCertificate,
+    Dane,
+    /// DNS alone, by the policy `dialback`.
+    Dns,
+}
+
+/// A connection's TLS, as `s2s status` shows it.
+#[derive(Clone)]
+pub struct Security {
+    pub address: SocketAddr,
+    pub version: &'static str,
+    pub cipher: &'static str,
+    pub certificate: Option<String>,
+    /// Seconds since 1970.
+    pub expires: Option<i64>,
+}
+
+pub struct Connected {
+    pub xml: XmlStream,
+    pub established: Established,
+    pub security: Security,
+    pub ground: Ground,
+    /// The other server was addressed by the A-labels of its domain.
+    pub uses_a_labels: bool,
+}
+
+impl S2s {
+    /// A stream on which `pair.ours` is authenticated.
+    pub(super) async fn connect(&self, pair: &Pair) -> Result<Connected, Failure> {
+        let _turn = self.connecting.acquire().await;
+        let by = |preferred| self.try_targets(pair, Purpose::Send { preferred, secret: self.secret.clone() });
+        let dialback_until = self.domains.history(&pair.theirs, |history| history.dialback_until.take());
+        let (connected, until) = match dialback_until.filter(|until| *until > Instant::now()) {
+            Some(until) => (by(Proof::Dialback).await?, until),
+            None => match by(Proof::External).await {
+                Err(refused) if may_be_our_certificate(&refused) => match by(Proof::Dialback).await {
+                    Ok(connected) => (connected, Instant::now() + DIALBACK_ONLY),
+                    Err(_) => return Err(refused),
+                },
+                other => return other,
+            },
+        };
+        self.domains.history(&pair.theirs, |history| history.dialback_until = Some(until));
+        Ok(connected)
+    }
+
+    /// Asks a domain's server about a key, on a connection that has no other purpose (XEP-0220 section 2.2).
+    pub(super) async fn verify(&self, pair: &Pair, id: String, key: String) -> Result<Ground, Verdict> {
+        let ask = async {
+            let _turn = self.verifying.acquire().await;
+            self.try_targets(pair, Purpose::Verify { id, key }).await
+        };
+        if self.verifying.available_permits() == 0 {
+            self.router.metrics.refused(Bound::Connecting);
+        }
+        let (verdict, why) = match timeout(VERIFICATION, ask).await.unwrap_or(Err(Failure::Timeout)) {
+            Ok(Connected { xml, ground, .. }) => {
+                hang_up(xml, None);
+                return Ok(ground);
+            }
+            Err(Failure::Dialback(Verdict::Invalid)) => {
+                (Verdict::Invalid, "its server did not make that dialback key".to_owned())
+            }
+            Err(failure) => {
+                let condition = match &failure {
+                    Failure::Certificate(_) => Condition::NotAuthorized,
+                    failure if failure.is_not_found() => Condition::RemoteServerNotFound,
+                    _ => Condition::RemoteServerTimeout,
+                };
+                (Verdict::Error(condition, failure.sentence(&pair.theirs)), failure.to_string())
+            }
+        };
+        self.refused_stream(&pair.theirs, &why);
+        Err(verdict)
+    }
+
+    async fn try_targets(&self, pair: &Pair, purpose: Purpose) -> Result<Connected, Failure> {
+        let targets = Box::pin(self.targets(pair.theirs.as_str())).await?;
+        let mut furthest = Failure::NoSuchDomain;
+        for (at, target) in targets.iter().enumerate() {
+            let limits = if at + 1 < targets.len() { BEFORE_NEXT } else { LAST_TARGET };
+            let mut tried = Box::pin(self.try_target(pair, &purpose, target, limits, false)).await;
+            // RFC 7622 section 3.2.1 requires U-labels, but Prosody serves a name only as its operator spelled it.
+            if !pair.theirs.as_str().is_ascii() && tried.as_ref().is_err_and(Failure::is_host_unknown) {
+                tried = Box::pin(self.try_target(pair, &purpose, target, limits, true)).await;
+            }
+            match tried {
+                // Its server has spoken, and would say the same at another address.
+                Err(failure @ (Failure::External(_) | Failure::Dialback(Verdict::Invalid))) => {
+                    return Err(failure);
+                }
+                Err(failure) if failure.progress() >= furthest.progress() => furthest = failure,
+                Err(_) => {}
+                connected => return connected,
+            }
+        }
+        Err(furthest)
+    }
+
+    async fn try_target(
+        &self,
+        pair: &Pair,
+        purpose: &Purpose,
+        target: &Target,
+        limits: (Duration, Duration),
+        uses_a_labels: bool,
+    ) -> Result<Connected, Failure> {
+        let (stream, address) = self.connect_tcp(target, limits.0).await?;
+        watch_connection(&stream, SENDING_TIMEOUT);
+        let mut xml = XmlStream::new(Socket::Plain(stream), ns::SERVER);
+        let negotiation = async {
+            let is_direct = target.tls == S2sTls::Direct;
+            let mut outgoing = Outgoing::new(pair.clone(), purpose.clone(), is_direct);
+            if uses_a_labels {
+                outgoing.use_a_labels();
+            }
+            let mut step = if is_direct { Step::StartTls } else { Step::Restart };
+            let mut secured = None;
+            loop {
+                step = match step {
+                    Step::Read => outgoing.handle_frame(xml.negotiate().await?, &mut xml.out)?,
+                    Step::StartTls => {
+                        let stream = xml.take_plain().await?;
+                        let (socket, security, ground) =
+                            Box::pin(self.shake_hands(stream, address, pair, purpose, target)).await?;
+                        (xml, secured) = (XmlStream::new(socket, ns::SERVER), Some((security, ground)));
+                        Step::Restart
+                    }
+                    Step::Restart => {
+                        xml.scanner.reset();
+                        outgoing.open(&mut xml.out);
+                        Step::Read
+                    }
+                    Step::Done(established) => return Ok((established, secured.ok_or(Failure::NoTls)?)),
+                };
+            }
+        };
+        match timeout(limits.1, negotiation).await.unwrap_or(Err(Failure::Timeout)) {
+            Ok((established, (security, ground))) => {
+                Ok(Connected { xml, established, security, ground, uses_a_labels })
+            }
+            Err(failure) => {
+                hang_up(xml, if let Failure::Stream(end) = &failure { Some(end) } else { None });
+                Err(failure)
+            }
+        }
+    }
+
+    async fn shake_hands(
+        &self,
+        stream: TcpStream,
+        address: SocketAddr,
+        pair: &Pair,
+        purpose: &Purpose,
+        target: &Target,
+    ) -> Result<(Socket, Security, Ground), Failure> {
+        let is_unwelcome = match purpose {
+            Purpose::Send { preferred, .. } => *preferred == Proof::Dialback,
+            Purpose::Verify { .. } => {
+                self.domains.history(&pair.theirs, |history| history.dialback_until > Some(Instant::now()))
+            }
+        };
+        let ours = (!is_unwelcome).then_some(pair.ours.as_str());
+        let theirs = pair.theirs.as_str();
+        let shaken = self.tls.connect_server(stream, ours, theirs, target.tls == S2sTls::Direct).await;
+        let (stream, connection) = shaken.map_err(|error| Failure::Handshake(error.to_string()))?;
+        let certificate = self.trust.examine(connection.peer_certificates());
+        let security = Security::of(address, &connection, certificate.as_ref().ok());
+        let ground = match self.check(certificate, theirs, target).await {
+            Err(_) if self.config().s2s.policy(theirs) == Policy::Dialback => Ground::Dns,
+            checked => checked.map_err(Failure::Certificate)?,
+        };
+        Ok((Socket::tls(stream, connection), security, ground))
+    }
+
+    /// The name that counts is the domain, never the SRV target, which whoever forges DNS may choose.
+    async fn check(
+        &self,
+        certificate: Result<PeerCertificate, Distrust>,
+        theirs: &str,
+        target: &Target,
+    ) -> Result<Ground, Distrust> {
+        let certificate = certificate?;
+        let Err(distrust) = certificate.check(theirs) else { return Ok(Ground::Certificate) };
+        if theirs.split_once('.').is_some_and(|(_, parent)| certificate.check(parent).is_ok()) {
+            return Ok(Ground::ParentCertificate);
+        }
+        if self.config().s2s.dane
+            && let Ok(dns) = self.dns()
+            && dns
+                .has_tlsa(
+                    target.tls.service(),
+                    &ascii(theirs),
+                    &target.host,
+                    target.port,
+                    &certificate.key_hash,
+                )
+                .await
+        {
+            return Ok(Ground::Dane);
+        }
+        Err(distrust)
+    }
+}
+
+/// With TLS 1.3 the alert about a client's certificate comes behind the handshake, or the connection is just closed.
+fn may_be_our_certificate(failure: &Failure) -> bool {
+    match failure {
+        Failure::External(_) | Failure::Handshake(_) => true,
+        Failure::Stream(end) => matches!(**end, StreamEnd::Broken(_)),
+        _ => false,
+    }
+}
+
+fn hang_up(mut xml: XmlStream, end: Option<&StreamEnd>) {
+    xml.write_end(end.and_then(StreamEnd::sent));
+    tokio::spawn(async move { xml.disconnect().await });
+}
+
+impl Security {
+    pub(super) fn of(
+        address: SocketAddr,
+        connection: &rustls::Connection,
+        certificate: Option<&PeerCertificate>,
+    ) -> Security {
+        let is_1_3 = connection.protocol_version() == Some(rustls::ProtocolVersion::TLSv1_3);
+        Security {
+            address,
+            version: if is_1_3 { "TLS 1.3" } else { "TLS 1.2" },
+            cipher: connection
+                .negotiated_cipher_suite()
+                .and_then(|suite| suite.suite().as_str())
+                .unwrap_or_default(),
+            certificate: certificate.map(|certificate| certificate.description.clone()),
+            expires: certificate.map(|certificate| certificate.expires),
+        }
+    }
+}
+
+impl Ground {
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Ground::Certificate => "its certificate",
+            Ground::ParentCertificate => "the certificate of the domain above it",
+            Ground::Dane => "DANE",
+            Ground::Dns => "DNS alone",
+        }
+    }
+}

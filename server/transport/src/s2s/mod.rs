@@ -1,0 +1,143 @@
+//! Streams to and from other servers (docs/configure/federation.md).
+//!
+//! ```text
+//! router -> route -> route_task -> resolve -> connect --.
+//!                        `--------- attaches the route --+-> stream <-> socket
+//! router <------------------------------------ accept --'
+//! ```
+
+mod accept;
+mod connect;
+mod failure;
+mod handle;
+mod poison;
+mod remote_domains;
+mod resolve;
+mod route_task;
+mod status;
+mod stream;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use ahash::HashMap;
+use meerkat_config::Config;
+use meerkat_net::dns::{Dns, DnsError, dane_resolver};
+use meerkat_net::tls::{Tls, Trust};
+use meerkat_router::Router;
+use meerkat_router::federation::{Destination, Signal};
+use parking_lot::Mutex;
+use tokio::sync::Semaphore;
+use xmpp_core::s2s::Pair;
+use xmpp_core::s2s::dialback::Secret;
+use xmpp_core::{StreamCondition, StreamError};
+
+use crate::admission::Admission;
+use remote_domains::RemoteDomains;
+use route_task::RouteTask;
+use status::RouteState;
+pub use status::StreamReport;
+
+/// The last messages of a domain are remembered for so long at least.
+const REMEMBERED: Duration = Duration::from_secs(600);
+
+pub struct S2s {
+    router: Arc<Router>,
+    tls: Arc<Tls>,
+    trust: Trust,
+    secret: Secret,
+    /// Made when it is first needed: a machine without name servers still serves its clients.
+    dns: Mutex<Option<Arc<Dns>>>,
+    /// Apart from that of clients: a crowd here takes no place there.
+    admission: Admission,
+    connecting: Semaphore,
+    /// Apart from `connecting`, since any stranger can have a key verified.
+    verifying: Semaphore,
+    domains: RemoteDomains,
+    states: Mutex<HashMap<Pair, RouteState>>,
+}
+
+impl S2s {
+    /// `secret` is the same on all nodes.
+    pub fn new(router: Arc<Router>, tls: Arc<Tls>, trust: Trust, secret: &[u8]) -> Arc<S2s> {
+        let config = router.routes.config.load_full();
+        let turns = || Semaphore::new(config.s2s.connecting as usize);
+        Arc::new(S2s {
+            router,
+            tls,
+            trust,
+            secret: Secret::new(secret),
+            dns: Mutex::default(),
+            admission: Admission::new(&config),
+            connecting: turns(),
+            verifying: turns(),
+            domains: RemoteDomains::default(),
+            states: Mutex::default(),
+        })
+    }
+
+    /// Switches federation on. The future gives each new route its task.
+    pub fn start(self: Arc<Self>) -> impl Future<Output = ()> {
+        self.warn_of_unusable_dane();
+        let mut opened = self.router.routes.federate();
+        async move {
+            let mut ticks = tokio::time::interval(REMEMBERED);
+            loop {
+                tokio::select! {
+                    Some(route) = opened.recv() => if let Destination::Server(pair) = route.destination.clone() {
+                        RouteTask::spawn(self.clone(), route, pair);
+                    },
+                    _ = ticks.tick() => self.domains.forget_idle(),
+                }
+            }
+        }
+    }
+
+    /// The configuration has changed: streams look whether they may go on, and routes try again.
+    pub fn reload(&self) {
+        self.admission.reload(&self.config());
+        self.forget_dns();
+        self.warn_of_unusable_dane();
+        self.domains.streams().iter().for_each(|(_, stream)| stream.control.call());
+        self.router.routes.all().iter().for_each(|route| route.signal(Signal::Retry));
+    }
+
+    /// Ends the routes, and then the streams on which their last confirmations came.
+    pub async fn drain(&self) {
+        self.router.routes.close();
+        while !self.router.routes.all().is_empty() {
+            tokio::time::sleep(Duration::from_millis(10)).await;
+        }
+        let streams = self.domains.streams();
+        streams.iter().for_each(|(_, stream)| {
+            stream.control.close(Some(StreamError::new(StreamCondition::SystemShutdown)))
+        });
+        for (_, stream) in &streams {
+            stream.ended.wait().await;
+        }
+    }
+
+    fn config(&self) -> Arc<Config> {
+        self.router.routes.config.load_full()
+    }
+
+    fn dns(&self) -> Result<Arc<Dns>, DnsError> {
+        match &mut *self.dns.lock() {
+            Some(dns) => Ok(dns.clone()),
+            none => Ok(none.insert(Arc::new(Dns::new(&self.config())?)).clone()),
+        }
+    }
+
+    fn warn_of_unusable_dane(&self) {
+        let config = self.config();
+        if config.s2s.dane && dane_resolver(&config).is_none() {
+            tracing::warn!(
+                "s2s.dane has no effect: no validating resolver is trusted; set s2s.dane_resolver"
+            );
+        }
+    }
+
+    fn forget_dns(&self) {
+        *self.dns.lock() = None;
+    }
+}

@@ -1,0 +1,133 @@
+//! This node's knowledge of other domains: their streams, their share of its time, and how they fared last.
+
+use std::num::NonZeroUsize;
+use std::sync::Arc;
+use std::time::Duration;
+
+use ahash::HashMap;
+use lru::LruCache;
+use meerkat_base::rate_limit::token_bucket::Bucket;
+use meerkat_base::time::Millis;
+use meerkat_router::federation::RecentMessages;
+use parking_lot::Mutex;
+use tokio::time::Instant;
+use xmpp_core::Jid;
+
+use super::handle::StreamHandle;
+
+/// Domains with streams, now or lately; and domains with a history.
+const DOMAINS: usize = 65_536;
+const HISTORIES: NonZeroUsize = NonZeroUsize::new(8_192).unwrap();
+/// A stream that broke can be resumed for so long.
+pub const RESUMABLE: Duration = Duration::from_secs(60);
+
+pub struct RemoteDomains {
+    live: Mutex<HashMap<Jid, RemoteDomain>>,
+    histories: Mutex<LruCache<Jid, History>>,
+}
+
+struct RemoteDomain {
+    streams: Vec<Arc<StreamHandle>>,
+    /// The stream that broke last, if it can be resumed, and when.
+    broken: Option<(Arc<StreamHandle>, Instant)>,
+    shared: Shared,
+}
+
+/// The parts that all streams of a domain share.
+#[derive(Clone)]
+pub struct Shared {
+    pub bucket: Arc<Mutex<Bucket>>,
+    pub recent: Arc<RecentMessages>,
+}
+
+#[derive(Default, Clone)]
+pub struct History {
+    pub reached: Option<Millis>,
+    pub dialback_until: Option<Instant>,
+    /// The sentence about the last attempt to reach it, if that failed; and about its last stream that was refused.
+    pub last_error: Option<String>,
+    pub last_refusal: Option<String>,
+}
+
+impl Default for RemoteDomains {
+    fn default() -> RemoteDomains {
+        RemoteDomains { live: Mutex::default(), histories: Mutex::new(LruCache::new(HISTORIES)) }
+    }
+}
+
+impl RemoteDomains {
+    /// `None`: the domain has as many incoming streams as it may.
+    pub fn add(
+        &self,
+        theirs: &Jid,
+        stream: &Arc<StreamHandle>,
+        settings: &meerkat_config::S2s,
+    ) -> Option<Shared> {
+        let mut live = self.live.lock();
+        if stream.is_incoming && live.len() >= DOMAINS && !live.contains_key(theirs) {
+            return None;
+        }
+        let domain = live.entry(theirs.clone()).or_insert_with(|| {
+            let shared = Shared { bucket: Arc::new(Mutex::new(Bucket::new(None))), recent: Arc::default() };
+            RemoteDomain { streams: Vec::new(), broken: None, shared }
+        });
+        if !domain.streams.iter().any(|other| Arc::ptr_eq(other, stream)) {
+            if stream.is_incoming
+                && domain.streams.iter().filter(|other| other.is_incoming).count()
+                    >= settings.streams as usize
+            {
+                return None;
+            }
+            domain.streams.push(stream.clone());
+        }
+        domain
+            .shared
+            .bucket
+            .lock()
+            .set_rate(settings.bytes_per_second.at_most().map(|rate| (rate, settings.burst_bytes)));
+        Some(domain.shared.clone())
+    }
+
+    pub fn remove(&self, theirs: &Jid, stream: &Arc<StreamHandle>, is_resumable: bool) {
+        if let Some(domain) = self.live.lock().get_mut(theirs) {
+            domain.streams.retain(|other| !Arc::ptr_eq(other, stream));
+            if is_resumable {
+                domain.broken = Some((stream.clone(), Instant::now()));
+            }
+        }
+    }
+
+    /// The stream of this id, which may have broken without this end's notice.
+    pub fn take_resumable(&self, theirs: &Jid, id: &str) -> Option<Arc<StreamHandle>> {
+        let mut live = self.live.lock();
+        let domain = live.get_mut(theirs)?;
+        let broken =
+            domain.broken.iter().filter(|(_, since)| since.elapsed() < RESUMABLE).map(|(stream, _)| stream);
+        let mut streams = domain.streams.iter().chain(broken);
+        streams.find(|stream| stream.state.lock().resume_id.take_if(|own| own == id).is_some()).cloned()
+    }
+
+    pub fn streams_of(&self, theirs: &Jid) -> Vec<Arc<StreamHandle>> {
+        self.live.lock().get(theirs).map(|domain| domain.streams.clone()).unwrap_or_default()
+    }
+
+    /// A stream of several domains is there once for each.
+    pub fn streams(&self) -> Vec<(Jid, Arc<StreamHandle>)> {
+        let live = self.live.lock();
+        live.iter()
+            .flat_map(|(theirs, domain)| domain.streams.iter().map(|stream| (theirs.clone(), stream.clone())))
+            .collect()
+    }
+
+    pub fn history<T>(&self, theirs: &Jid, with: impl FnOnce(&mut History) -> T) -> T {
+        with(self.histories.lock().get_or_insert_mut_ref(theirs, History::default))
+    }
+
+    /// Forgets the domains that have no stream, and have sent no message since this was called last.
+    pub fn forget_idle(&self) {
+        self.live.lock().retain(|_, domain| {
+            domain.broken.take_if(|(_, since)| since.elapsed() >= RESUMABLE);
+            !domain.shared.recent.forget_if_idle() || !domain.streams.is_empty() || domain.broken.is_some()
+        });
+    }
+}

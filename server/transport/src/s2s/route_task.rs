@@ -1,0 +1,421 @@
+//! The life of a route to another server.
+//!
+//! ```text
+//!           a stanza, or something waits      a stream                 closed in good order, nothing waits
+//! (absent) ---------------------> Connecting ----------> Open ---------------------------------> (absent)
+//!                                  |      ^--------------' it breaks
+//!   connect_seconds, or a failure  v
+//!   that will not pass by itself  Away: tries on, and refuses what is not saved; absent when nothing waits any more
+//! ```
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use cluster::Presence;
+use meerkat_base::time::{DAY, Millis};
+use meerkat_config::Policy;
+use meerkat_net::xml_stream::{RECEIVING_TIMEOUT, StreamEnd};
+use meerkat_router::Router;
+use meerkat_router::federation::{Route, RouteEvent, Signal};
+use meerkat_storage::{MessageId, Write};
+use tokio::sync::oneshot;
+use tokio::time::{Instant, sleep, sleep_until};
+use xmpp_core::s2s::Pair;
+use xmpp_core::{StreamCondition, StreamError};
+
+use super::S2s;
+use super::failure::Failure;
+use super::handle::{Command, StreamHandle};
+use super::poison::PoisonSearch;
+use super::status::RouteState;
+use super::stream::Stream;
+use crate::exchange::sender::{Attachment, Detached};
+
+const SECOND: Duration = Duration::from_secs(1);
+/// After so long without a stream nobody there is taken for available.
+const LOST: Duration = Duration::from_secs(300);
+/// A new stanza shortens the pause between two attempts to this; and presence is shown anew no more often.
+const SHORT_PAUSE: Duration = Duration::from_secs(5);
+/// With so many streams of this node to one domain, further pairs share one of them.
+const OWN_STREAMS: usize = 8;
+/// The time at which a domain was reached is stored no more often.
+const REACHED_EVERY: Millis = 3_600_000;
+
+pub struct RouteTask {
+    s2s: Arc<S2s>,
+    router: Arc<Router>,
+    route: Arc<Route>,
+    pair: Pair,
+    /// Attempts in a row that brought no stream, or one that was of no use.
+    attempts: u32,
+    failure: Failure,
+    may_share: bool,
+    /// When its last stream ended, unless that ended in order.
+    broke: Option<Instant>,
+    poison: PoisonSearch,
+    stored_reached: Millis,
+}
+
+/// A time without a stream.
+struct Outage {
+    since: Instant,
+    is_away: bool,
+    is_lost: bool,
+    /// The time at which the oldest saved stanza is due to be bounced. `None`: none waits.
+    next_expiry: Option<Millis>,
+    is_claimed: bool,
+    next_try: Option<Instant>,
+}
+
+impl RouteTask {
+    pub fn spawn(s2s: Arc<S2s>, route: Arc<Route>, pair: Pair) {
+        let (router, poison) = (s2s.router.clone(), PoisonSearch::default());
+        let task = RouteTask {
+            s2s,
+            router,
+            route,
+            pair,
+            attempts: 0,
+            failure: Failure::NoMajority,
+            may_share: true,
+            broke: None,
+            poison,
+            stored_reached: 0,
+        };
+        tokio::spawn(Box::new(task).run());
+    }
+
+    /// Each idle route carries this future: all but the wait of an open one is boxed.
+    async fn run(mut self: Box<Self>) {
+        let mut goes_on = Box::pin(self.claim()).await;
+        while goes_on && let Some(stream) = Box::pin(self.find_stream()).await {
+            let detached = self.send_on(&stream).await;
+            goes_on = Box::pin(self.after_stream(detached, stream.since)).await;
+        }
+        Box::pin(self.end()).await;
+    }
+
+    /// False: another node has the route.
+    async fn claim(&mut self) -> bool {
+        let cluster = self.router.cluster.clone();
+        let route = self.route.clone();
+        let claim = async {
+            loop {
+                if cluster.hears_leader()
+                    && let Ok(is_held) = cluster.claim(&route.address, route.session, Presence::Present).await
+                {
+                    return is_held;
+                }
+                sleep(SECOND / 4).await;
+            }
+        };
+        let is_held = self.meanwhile(&mut Outage::begin(false), claim).await == Some(true);
+        self.failure = Failure::Timeout;
+        if !is_held {
+            self.route.signal(Signal::End);
+        }
+        is_held
+    }
+
+    /// `None`: the route has no more use for one.
+    async fn find_stream(&mut self) -> Option<Arc<StreamHandle>> {
+        let mut outage = Outage::begin(true);
+        loop {
+            if self.attempts > 0 {
+                self.pause(&mut outage).await?;
+            }
+            if !self.router.is_ours(self.pair.ours.as_str()) {
+                return None;
+            }
+            self.route.take_signal(Signal::Wanted);
+            self.route.take_signal(Signal::Retry);
+            let attempt = attempt(self.s2s.clone(), self.pair.clone(), self.may_share, self.broke);
+            match self.meanwhile(&mut outage, Box::pin(attempt)).await? {
+                Ok(stream) => return Some(stream),
+                Err(failure) => self.fail(failure),
+            }
+            self.attempts += 1;
+            outage.next_expiry = Some(0);
+            if outage.is_away || self.failure.is_lasting() {
+                self.go_away(&mut outage).await;
+            }
+            self.expire(&mut outage).await;
+        }
+    }
+
+    /// Waits for the next attempt. `None`: nothing is left that is worth one.
+    async fn pause(&mut self, outage: &mut Outage) -> Option<()> {
+        let settings = &self.s2s.config().s2s;
+        let longest = SECOND * settings.retry_seconds.min(1 << (self.attempts - 1).min(20));
+        let (began, route) = (Instant::now(), self.route.clone());
+        let until = began + longest.mul_f64(rand::random_range(0.75..=1.0));
+        outage.next_try = Some(until);
+        let pause = async {
+            let is_wanted = || route.has_signal(Signal::Wanted) && began.elapsed() >= SHORT_PAUSE;
+            while Instant::now() < until && !route.has_signal(Signal::Retry) && !is_wanted() {
+                sleep_until(until.min(Instant::now() + SECOND / 4)).await;
+            }
+        };
+        self.meanwhile(outage, pause).await?;
+        outage.next_try = None;
+        // Presence alone keeps a route only to a domain that used to be there.
+        let resyncs = self.route.has_signal(Signal::Resync)
+            && outage.since.elapsed() < LOST.max(SECOND * 3_600 * settings.wait_hours) + SECOND
+            && self.failure != Failure::Policy
+            && self.was_reached().await;
+        (resyncs || self.has_waiting().await).then_some(())
+    }
+
+    /// Awaits something, and meanwhile gives up what has waited for too long. `None`: the route is to end.
+    async fn meanwhile<T>(&self, outage: &mut Outage, work: impl Future<Output = T>) -> Option<T> {
+        let mut work = std::pin::pin!(work);
+        let mut ticks = tokio::time::interval_at(Instant::now() + SECOND, SECOND);
+        let mut grace = None;
+        loop {
+            let state = RouteState::Down {
+                since: outage.since,
+                is_away: outage.is_away,
+                attempts: self.attempts,
+                next_try: outage.next_try,
+            };
+            self.s2s.set_state(&self.pair, Some(state));
+            // The last presence of a node's sessions is worth the second that a first attempt takes.
+            if self.route.has_signal(Signal::End)
+                && (self.attempts > 0 || grace.get_or_insert(Instant::now()).elapsed() >= SECOND)
+            {
+                return None;
+            }
+            tokio::select! {
+                done = &mut work => return Some(done),
+                () = self.route.changed.notified() => {
+                    outage.next_expiry.get_or_insert(0);
+                    continue;
+                }
+                _ = ticks.tick() => {}
+            }
+            if !outage.is_away && outage.since.elapsed() >= SECOND * self.s2s.config().s2s.connect_seconds {
+                self.go_away(outage).await;
+            }
+            if outage.is_away {
+                self.expire(outage).await;
+            }
+        }
+    }
+
+    fn fail(&mut self, failure: Failure) {
+        self.router.metrics.remote.connect_failures.add(1);
+        self.failure = failure;
+        self.s2s.record_failure(&self.pair, &self.failure);
+    }
+
+    async fn go_away(&self, outage: &mut Outage) {
+        outage.is_away = true;
+        self.s2s.record_failure(&self.pair, &self.failure);
+        self.router.refuse_unsaved(&self.route, &self.failure.to_error(&self.pair.theirs)).await;
+    }
+
+    /// Bounces the saved stanzas whose time is over, and takes back presence in its time.
+    async fn expire(&self, outage: &mut Outage) {
+        if !outage.is_claimed {
+            return;
+        }
+        if !outage.is_lost && (outage.since.elapsed() >= LOST || self.failure == Failure::Policy) {
+            outage.is_lost = true;
+            self.router.announce_route(&self.route, RouteEvent::Lost);
+        }
+        let (now, settings) = (self.router.now(), &self.s2s.config().s2s);
+        if outage.next_expiry.is_none_or(|due| due > now) {
+            return;
+        }
+        let briefly = u64::from(settings.connect_seconds) * 1000;
+        let wait = match &self.failure {
+            Failure::Policy => 0,
+            _ if self.was_reached().await => briefly.max(u64::from(settings.wait_hours) * 3_600_000),
+            failure if failure.is_not_found() => 0,
+            _ => briefly,
+        };
+        let expired = match self.router.account_of(&self.route).await {
+            Ok(Some(account)) => {
+                self.router
+                    .expire(account, now.saturating_sub(wait), &self.failure.to_error(&self.pair.theirs))
+                    .await
+            }
+            other => other.map(|_| (MessageId(0), None)),
+        };
+        if let Ok((last, oldest)) = expired {
+            self.route.queue(|queue| queue.forget_up_to(last));
+            outage.next_expiry = oldest.map(|time| time + wait);
+        }
+    }
+
+    /// Lately. Where the store cannot say, nothing is bounced early.
+    async fn was_reached(&self) -> bool {
+        let known = self.s2s.domains.history(&self.pair.theirs, |history| history.reached);
+        let stored = match self.router.account_of(&self.route).await {
+            Ok(Some(account)) => {
+                self.router.store.last_logout(account).await.map(|last| last.map(|(time, _)| time))
+            }
+            other => other.map(|_| None),
+        };
+        let Ok(stored) = stored else { return true };
+        if let Some(known) = known.filter(|known| Some(*known) > stored) {
+            self.store_reached(known).await;
+        }
+        known.max(stored).is_some_and(|time| {
+            time + u64::from(self.s2s.config().s2s.reached_days) * DAY > self.router.now()
+        })
+    }
+
+    async fn store_reached(&self, time: Millis) {
+        if let Some(&owner) = self.route.account.get() {
+            // Without it messages wait less long, and their senders are told.
+            let _ =
+                self.router.store.write(Write::SetLastLogout { owner, time, status: String::new() }).await;
+        }
+    }
+
+    async fn has_waiting(&self) -> bool {
+        self.route.take_signal(Signal::Recheck);
+        self.route.queue(|queue| queue.stanzas() > 0)
+            || match self.router.account_of(&self.route).await {
+                Ok(Some(account)) => !self
+                    .router
+                    .store
+                    .waiting(account, MessageId(0), 1)
+                    .await
+                    .is_ok_and(|page| page.is_empty()),
+                other => other.is_err(),
+            }
+    }
+
+    /// Feeds a stream until it ends. `None`: it did not take the route.
+    async fn send_on(&mut self, stream: &Arc<StreamHandle>) -> Option<Box<Detached>> {
+        let (detached, mut ended) = oneshot::channel();
+        let route = self.route.clone();
+        let pair = self.pair.clone();
+        let one_by_one = self.poison.one_by_one;
+        self.route.signal(Signal::Retry);
+        stream.send(Command::Attach(Attachment { route, pair, one_by_one, detached }));
+        self.s2s.set_state(&self.pair, Some(RouteState::Open(stream.clone())));
+        self.s2s.domains.history(&self.pair.theirs, |history| history.last_error = None);
+        let event =
+            if self.route.take_signal(Signal::Resync) { RouteEvent::Reopened } else { RouteEvent::Opened };
+        self.router.announce_route(&self.route, event);
+        let mut is_flowing = false;
+        let mut next_resync = Instant::now() + SHORT_PAUSE;
+        loop {
+            Box::pin(self.tend(stream, &mut is_flowing)).await;
+            tokio::select! {
+                biased;
+                detached = &mut ended => return detached.ok().map(Box::new),
+                () = sleep_until(next_resync), if self.route.has_signal(Signal::Resync) => {
+                    self.route.take_signal(Signal::Resync);
+                    self.router.announce_route(&self.route, RouteEvent::Reopened);
+                    next_resync = Instant::now() + SHORT_PAUSE;
+                }
+                () = std::future::ready(()), if self.route.queue(|queue| queue.wants_page()) => {}
+                () = self.route.changed.notified() => {}
+            }
+        }
+    }
+
+    async fn tend(&mut self, stream: &StreamHandle, is_flowing: &mut bool) {
+        if self.route.has_signal(Signal::End) && !stream.control.is_closing() {
+            // The next node of a cluster goes on: the other server has no reason to think that anybody left.
+            stream
+                .control
+                .close(self.router.is_alone().then(|| StreamError::new(StreamCondition::SystemShutdown)));
+        }
+        self.router.fill_route(&self.route).await;
+        if *is_flowing == self.route.queue(|queue| queue.is_crowded()) {
+            *is_flowing = !*is_flowing;
+            self.router.set_flowing(&self.route, *is_flowing);
+        }
+        if self.route.account.get().is_some() && self.stored_reached + REACHED_EVERY < self.router.now() {
+            self.stored_reached = self.router.now();
+            self.store_reached(self.stored_reached).await;
+        }
+    }
+
+    /// True: the route needs another stream.
+    async fn after_stream(&mut self, detached: Option<Box<Detached>>, opened: Instant) -> bool {
+        self.router.set_flowing(&self.route, false);
+        self.route.take_signal(Signal::Retry);
+        let Some(mut detached) = detached else {
+            self.attempts += u32::from(!std::mem::take(&mut self.may_share));
+            return !self.route.has_signal(Signal::End);
+        };
+        let was_of_use = detached.has_answered || opened.elapsed() > 2 * SHORT_PAUSE;
+        self.attempts = if was_of_use { 0 } else { self.attempts + 1 };
+        self.poison.follow(&mut detached, &self.route, &self.pair.theirs, &self.router).await;
+        let Detached { end, unconfirmed, had_presence, .. } = *detached;
+        let is_cut_short =
+            matches!(end, StreamEnd::Received(_)) && unconfirmed.iter().any(|delivery| delivery.copy);
+        if had_presence && (!end.is_orderly() || is_cut_short) {
+            self.route.signal(Signal::Resync);
+            // Showing presence anew is what the next stream would carry: two servers are not to chase each other.
+            self.attempts = self.attempts.max(u32::from(opened.elapsed() < SHORT_PAUSE));
+        }
+        self.broke = (!end.is_orderly()).then(Instant::now);
+        self.failure = end.into();
+        self.router.detach_route(&self.route, unconfirmed, &self.failure.to_error(&self.pair.theirs)).await;
+        if self.route.has_signal(Signal::End) {
+            return false;
+        }
+        self.store_reached(self.router.now()).await;
+        self.expire(&mut Outage::begin(true)).await;
+        self.route.has_signal(Signal::Resync) || self.has_waiting().await
+    }
+
+    async fn end(&self) {
+        self.route.take_signal(Signal::Recheck);
+        if !self.route.has_signal(Signal::End) {
+            self.route.take_signal(Signal::Resync);
+        } else if !self.router.is_alone() && self.has_waiting().await {
+            self.route.signal(Signal::Recheck);
+        }
+        self.s2s.set_state(&self.pair, None);
+        self.router.end_route(&self.route).await;
+    }
+}
+
+impl Outage {
+    fn begin(is_claimed: bool) -> Outage {
+        Outage {
+            since: Instant::now(),
+            is_away: false,
+            is_lost: false,
+            next_expiry: Some(0),
+            is_claimed,
+            next_try: None,
+        }
+    }
+}
+
+/// A stream that the other server opened for both directions, else one to share, else a new one.
+async fn attempt(
+    s2s: Arc<S2s>,
+    pair: Pair,
+    may_share: bool,
+    broke: Option<Instant>,
+) -> Result<Arc<StreamHandle>, Failure> {
+    if s2s.config().s2s.policy(pair.theirs.as_str()) == Policy::Refuse {
+        return Err(Failure::Policy);
+    }
+    let mut streams = s2s.domains.streams_of(&pair.theirs);
+    streams.retain(|stream| !stream.control.is_closing());
+    // Theirs may be behind the same cut, which it outlasts only while nothing of ours waits in it.
+    let cut = broke.filter(|broke| broke.elapsed() < RECEIVING_TIMEOUT);
+    streams.retain(|stream| !stream.is_incoming || Some(stream.since) > cut);
+    let theirs =
+        streams.iter().rfind(|stream| stream.is_incoming && stream.is_bidi && stream.find(&pair).is_some());
+    let is_crowded = may_share && streams.iter().filter(|stream| !stream.is_incoming).count() >= OWN_STREAMS;
+    let shared = streams
+        .iter()
+        .filter(|stream| is_crowded && stream.can_be_shared)
+        .min_by_key(|stream| stream.state.lock().pairs.len());
+    match theirs.or(shared) {
+        Some(stream) => Ok(stream.clone()),
+        None => Ok(Stream::initiate(&s2s, pair.clone(), s2s.connect(&pair).await?)),
+    }
+}

@@ -1,0 +1,197 @@
+//! Routes and streams as the operator sees them.
+
+use std::sync::Arc;
+
+use meerkat_router::federation::{Destination, Route, Signal};
+use serde::{Deserialize, Serialize};
+use tokio::time::Instant;
+use xmpp_core::Jid;
+use xmpp_core::s2s::Pair;
+
+use super::S2s;
+use super::failure::Failure;
+use super::handle::StreamHandle;
+
+#[derive(Clone)]
+pub enum RouteState {
+    Down { since: Instant, is_away: bool, attempts: u32, next_try: Option<Instant> },
+    Open(Arc<StreamHandle>),
+}
+
+/// One direction between two domains, or one connection of a component.
+#[derive(Debug, Default, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct StreamReport {
+    pub domain: String,
+    pub host: Option<String>,
+    /// `out`, `in` or `component`.
+    pub direction: String,
+    /// `connecting`, `away`, `open`; or `closed`, where only an error is left.
+    pub state: String,
+    pub node: String,
+    /// In this state.
+    pub seconds: u64,
+    /// Saved stanzas that are not confirmed, and unsaved ones that are not written.
+    pub waiting: Option<u64>,
+    pub unsaved: Option<usize>,
+    pub attempts: Option<u32>,
+    pub next_try_seconds: Option<u64>,
+    pub error: Option<String>,
+    pub address: Option<String>,
+    pub tls: Option<String>,
+    pub cipher: Option<String>,
+    pub certificate: Option<String>,
+    /// How the side that opened the stream authenticated, and which side that is.
+    pub authentication: Option<String>,
+    pub opened_by: Option<String>,
+    /// The ground on which the other end counts as the domain's server.
+    pub verified_by: Option<String>,
+    pub confirmed_by: Option<String>,
+    pub bidirectional: bool,
+}
+
+impl S2s {
+    pub(super) fn set_state(&self, pair: &Pair, state: Option<RouteState>) {
+        let is_away = |state: &Option<RouteState>| {
+            i64::from(matches!(state, Some(RouteState::Down { is_away: true, .. })))
+        };
+        let (now, mut states) = (is_away(&state), self.states.lock());
+        let before = match state {
+            Some(state) => states.insert(pair.clone(), state),
+            None => states.remove(pair),
+        };
+        self.router.metrics.remote.routes_away.add(now - is_away(&before));
+    }
+
+    /// The log has each reason once, however often it is tried.
+    pub(super) fn record_failure(&self, pair: &Pair, failure: &Failure) {
+        let sentence = failure.sentence(&pair.theirs);
+        if self.domains.history(&pair.theirs, |history| history.last_error.replace(sentence.clone())).as_ref()
+            != Some(&sentence)
+        {
+            tracing::warn!(ours = %pair.ours, "{sentence}");
+        }
+    }
+
+    pub(super) fn refused_stream(&self, theirs: &Jid, why: &str) {
+        let sentence = format!("a stream from {theirs} was refused: {why}");
+        if self.domains.history(theirs, |history| history.last_refusal.replace(sentence.clone())).as_ref()
+            != Some(&sentence)
+        {
+            tracing::info!("{sentence}");
+        }
+    }
+
+    /// Those of this node, of all domains or of one.
+    pub async fn report(&self, only: Option<&Jid>) -> Vec<StreamReport> {
+        let is_wanted = |domain: &Jid| only.is_none_or(|only| only == domain);
+        let mut reports = Vec::new();
+        for route in self.router.routes.all() {
+            let report = match &route.destination {
+                Destination::Server(pair) if is_wanted(&pair.theirs) => self.report_route(pair),
+                Destination::Component(name) if is_wanted(name) => Some(StreamReport {
+                    seconds: route.since.elapsed().as_secs(),
+                    ..StreamReport::new(name, "component", "open")
+                }),
+                _ => None,
+            };
+            if let Some(report) = report {
+                let unsaved = Some(route.queue(|queue| queue.unsaved_stanzas()));
+                reports.push(StreamReport { waiting: self.count_waiting(&route).await, unsaved, ..report });
+            }
+        }
+        for (theirs, stream) in self.domains.streams() {
+            let pairs = stream.state.lock().pairs.clone();
+            let receives = (stream.is_incoming || stream.is_bidi) && is_wanted(&theirs);
+            let pairs = pairs.iter().filter(|known| receives && known.pair.theirs == theirs);
+            reports.extend(pairs.map(|known| StreamReport::of_stream(&known.pair, "in", &stream)));
+        }
+        if let Some(theirs) = only {
+            let history = self.domains.history(theirs, |history| history.clone());
+            let last_error =
+                history.last_error.filter(|_| reports.iter().all(|report| report.direction != "out"));
+            let errors = [("out", last_error), ("in", history.last_refusal)]
+                .into_iter()
+                .filter(|(_, error)| error.is_some());
+            reports.extend(errors.map(|(direction, error)| StreamReport {
+                error,
+                ..StreamReport::new(theirs, direction, "closed")
+            }));
+        }
+        reports
+    }
+
+    fn report_route(&self, pair: &Pair) -> Option<StreamReport> {
+        let state = self.states.lock().get(pair)?.clone();
+        Some(match state {
+            RouteState::Open(stream) => StreamReport::of_stream(pair, "out", &stream),
+            RouteState::Down { since, is_away, attempts, next_try } => StreamReport {
+                host: Some(pair.ours.to_string()),
+                seconds: since.elapsed().as_secs(),
+                attempts: Some(attempts),
+                next_try_seconds: next_try.map(|at| (at - Instant::now()).as_secs()),
+                error: self.domains.history(&pair.theirs, |history| history.last_error.clone()),
+                ..StreamReport::new(&pair.theirs, "out", if is_away { "away" } else { "connecting" })
+            },
+        })
+    }
+
+    async fn count_waiting(&self, route: &Route) -> Option<u64> {
+        match self.router.account_of(route).await.ok()? {
+            Some(account) => self.router.store.count_waiting(account).await.ok(),
+            None => Some(0),
+        }
+    }
+
+    /// Closes this node's streams with a domain, and has its routes try again now. Gives the number of streams.
+    pub async fn close(&self, domain: &Jid) -> usize {
+        let streams = self.domains.streams_of(domain);
+        streams.iter().for_each(|stream| stream.control.close(None));
+        self.domains.history(domain, |history| history.dialback_until = None);
+        self.forget_dns();
+        let mut closed = streams.len();
+        for route in self.router.routes.all() {
+            match &route.destination {
+                Destination::Server(pair) if pair.theirs == *domain => route.signal(Signal::Retry),
+                Destination::Component(name) if name == domain => {
+                    route.signal(Signal::End);
+                    closed += 1;
+                }
+                _ => {}
+            }
+        }
+        for stream in &streams {
+            stream.ended.wait().await;
+        }
+        closed
+    }
+}
+
+impl StreamReport {
+    pub fn new(domain: &Jid, direction: &str, state: &str) -> StreamReport {
+        StreamReport {
+            domain: domain.to_string(),
+            direction: direction.into(),
+            state: state.into(),
+            ..StreamReport::default()
+        }
+    }
+
+    fn of_stream(pair: &Pair, direction: &str, stream: &StreamHandle) -> StreamReport {
+        let (known, security) = (stream.find(pair), &stream.security);
+        StreamReport {
+            host: Some(pair.ours.to_string()),
+            seconds: stream.since.elapsed().as_secs(),
+            address: Some(security.address.to_string()),
+            tls: Some(security.version.into()),
+            cipher: Some(security.cipher.into()),
+            certificate: security.certificate.clone(),
+            authentication: known.as_ref().map(|known| known.proof.as_str().into()),
+            opened_by: Some(if stream.is_incoming { &pair.theirs } else { &pair.ours }.to_string()),
+            verified_by: known.as_ref().map(|known| known.ground.as_str().into()),
+            confirmed_by: (direction == "out").then(|| stream.state.lock().confirm.into()),
+            bidirectional: stream.is_bidi,
+            ..StreamReport::new(&pair.theirs, direction, if known.is_some() { "open" } else { "connecting" })
+        }
+    }
+}

@@ -1,0 +1,61 @@
+//! The port of the file transfer proxy: admission and the SOCKS5 handshake (XEP-0065 section 6, RFC 1928).
+
+use std::io::{self, ErrorKind};
+use std::sync::Arc;
+use std::time::Duration;
+
+use meerkat_config::{Config, Limit};
+use meerkat_services::bytestreams::{Proxy, REFUSED};
+use meerkat_telemetry::metrics::Metrics;
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::TcpStream;
+use tokio::time::timeout;
+
+use crate::admission::Admission;
+use crate::listener::Arrival;
+
+pub const CONNECTIONS: Limit = Limit::AtMost(4_096);
+const HANDSHAKE: Duration = Duration::from_secs(10);
+/// Version 5, CONNECT, and a name of 40 bytes. The name and a port follow.
+const CONNECT: [u8; 5] = [5, 1, 0, 3, 40];
+
+/// Accepts SOCKS5 connections and hands them to the [`Proxy`].
+pub struct Socks5 {
+    pub proxy: Arc<Proxy>,
+    pub admission: Admission,
+    metrics: Arc<Metrics>,
+}
+
+impl Socks5 {
+    pub fn new(proxy: Arc<Proxy>, config: &Config, metrics: Arc<Metrics>) -> Socks5 {
+        Socks5 { proxy, admission: Admission::new(config), metrics }
+    }
+
+    pub async fn serve(self: Arc<Self>, arrival: Arrival) {
+        let Some((mut stream, _, permit)) = arrival.admit(&self.admission, &self.metrics).await else {
+            return;
+        };
+        let Ok(Ok(name)) = timeout(HANDSHAKE, shake_hands(&mut stream)).await else { return };
+        self.proxy.offer(stream, name, Box::new(permit)).await;
+    }
+}
+
+/// Gives the name and the port.
+async fn shake_hands(stream: &mut TcpStream) -> io::Result<[u8; 42]> {
+    let [version, count] = stream.read_u16().await?.to_be_bytes();
+    let mut request = [0; 5];
+    let mut name = [0; 42];
+    let mut methods = vec![0; if version == 5 { count.into() } else { 0 }];
+    stream.read_exact(&mut methods).await?;
+    if !methods.contains(&0) {
+        return stream.write_all(&[5, 0xFF]).await.and(Err(ErrorKind::Unsupported.into()));
+    }
+    stream.write_all(&[5, 0]).await?;
+    stream.read_exact(&mut request).await?;
+    if request != CONNECT {
+        // Unread bytes would reset the connection before the refusal is read.
+        let _ = stream.try_read(&mut [0; 512]);
+        return stream.write_all(&REFUSED).await.and(Err(ErrorKind::Unsupported.into()));
+    }
+    stream.read_exact(&mut name).await.map(|_| name)
+}
